@@ -22,7 +22,7 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   assert.deepEqual(await faultsOf(page, 'case'), []);
   await press(page, 'Question them together');
   await press(page, 'Where were you last night?');
-  await page.getByText('5 notes, 0 of 9 secrets').waitFor();
+  await page.getByText('5 notes, 0 of 10 secrets').waitFor();
 
   await question('Cora Harrow');
   await say(page, 'anything strange this morning?');
@@ -37,18 +37,18 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await note('read it off the watch').waitFor();
 
   await page.getByRole('link', { name: 'Back to the scene' }).click();
-  for (const name of ['Accuse somebody', 'Accuse Felix Quill', 'Accuse']) await press(page, name);
+  for (const name of ['Accuse somebody', 'Felix Quill Accuse', 'Accuse']) await press(page, name);
   await page.getByRole('heading', { name: 'You were right' }).waitFor();
   await page.locator('.secrets > li', { hasText: 'alive at midnight' }).getByText('You told Felix Quill').waitFor();
   assert.deepEqual(await faultsOf(page, 'case-ending'), []);
-  await question('Felix Quill');
+  await press(page, 'Felix Quill Guilty');
   await page.locator('.narration', { hasText: 'Felix Quill stands accused.' }).waitFor();
 
   const guest = await visit(browser, server.url, { viewport: { width: 390, height: 844 }, colorScheme: 'dark' });
   await guest.getByText('0 notes').waitFor();
   await drawn(guest);
   assert.deepEqual(await faultsOf(guest, 'case-phone'), []);
-  for (const name of ['Question Jonas Reed', 'Did you notice anything odd?']) await press(guest, name);
+  for (const name of ['Jonas Reed Question', 'Did you notice anything odd?']) await press(guest, name);
   await guest.getByText('Winder pulled out').first().waitFor();
   assert.deepEqual(await faultsOf(guest, 'case-phone-talk'), []);
   await press(guest, 'Notes');

@@ -62,7 +62,10 @@ fn the_guard_and_its_effects_touch_one_row() {
 
 #[test]
 fn a_budget_is_one_row() {
-    assert_indexed(shared("usage::SPENT"), "PRIMARY KEY (world=? AND day=?)");
+    assert_indexed(
+        shared("core::usage::SPENT"),
+        "PRIMARY KEY (world=? AND day=?)",
+    );
 }
 
 #[test]

@@ -89,7 +89,7 @@ async fn a_wrong_call_goes_back_once_and_a_model_without_tools_answers_in_json()
     let ann = ann(&chat).await;
     let talk = ann.talk(&[TONY]).await;
     let given =
-        async || ann.say(&talk, "Hand it over.").await["actions"][0]["arguments"]["item"].take();
+        async || ann.say(&talk, "Hand it over.").await["actions"][0]["arguments"]["item"].clone();
 
     chat.provider
         .call_with(|asked| vec![give(if is_correction(asked) { "map" } else { "moon" })]);

@@ -38,11 +38,12 @@ async fn a_secret_opens_to_who_has_earned_it(chat: &ModelChat) {
     assert!(!has(chat, &ann, INES, "cuckoo").await);
     assert!(!has(chat, &ben, TONY, "cuckoo").await);
 
-    chat.provider
-        .reply_with(|asked| match asked.user.contains("where is the key?") {
+    chat.provider.reply_with(|asked| {
+        match asked.user.contains("where is the key?") && asked.user.contains("cuckoo") {
             true => "It is hidden inside the cuckoo clock.".to_owned(),
             false => format!("Answer {}.", asked.body.to_string().len()),
-        });
+        }
+    });
     let room = ann.talk(&[TONY, INES]).await;
     let told = ann.say(&room, "Tony, where is the key?").await;
     assert_eq!(ann.case().await["facts"][1]["secret"], true);

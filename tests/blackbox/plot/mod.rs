@@ -10,7 +10,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 const TONY: &str = "tony-stark";
-const INES: &str = "ines-okafor";
+const INES: &str = "ines";
 const PLOT: &str = r#"
 [mechanics.rooms]
 lines_max = 1
@@ -18,7 +18,7 @@ lines_max = 1
 [[facts]]
 id = "flood"
 text = "The mill flooded on Tuesday."
-known_by = ["Ines Okafor"]
+known_by = ["Ines"]
 
 [[facts]]
 text = "The sluice key is hidden in the cuckoo clock."

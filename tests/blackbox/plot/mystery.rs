@@ -81,6 +81,7 @@ async fn it_is_solved_by_questions_and_each_player_has_a_case_of_their_own() {
         ),
         ("vane", "Who slept in room four?", "changed rooms"),
         ("quill", "Why are your boots wet?", "did go out"),
+        ("quill", "Are you a real doctor?", "professors"),
     ] {
         let answer = ann.say(&talks[suspect], question).await;
         assert!(

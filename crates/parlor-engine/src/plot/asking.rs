@@ -28,6 +28,10 @@ static INQUIRING: LazyLock<Vec<TermRun>> =
 static QUESTION_WORDS: LazyLock<Vec<TermRun>> =
     LazyLock::new(|| phrases("who, what, where, when, why, how, which, tell me"));
 
+/// They ask, but say nothing of the subject.
+static ASKING_WORDS: LazyLock<TermSet> =
+    LazyLock::new(|| TermSet::of("tell know think say see hear remember like please"));
+
 /// How a line asks for a fact, from the vaguest way to the clearest. A number counts the words that match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum AskingWay {
@@ -70,12 +74,14 @@ impl Inquiry {
             retold: retold
                 .filter(|(share, _)| !is_only_asking || *share >= 1.0)
                 .map(|(_, fact)| fact.clone()),
-            terms: all_terms.without(&TermSet::of(&mind.me.name)),
+            terms: all_terms
+                .without(&TermSet::of(&mind.me.name))
+                .without(&ASKING_WORDS),
             run,
         }
     }
 
-    /// Of facts that are asked for equally, one that is news; then the one with the longest phrase, then the first.
+    /// Of facts that are asked for equally, one that is news; then a secret, then the one with the longest phrase.
     pub(super) fn asked(
         &self,
         mind: FactMind<'_>,
@@ -98,7 +104,12 @@ impl Inquiry {
             .filter(|(_, known)| known.kind != PromptFactKind::Kept);
         let best = tellable.min_by_key(|(way, known)| {
             let is_news = !mind.is_known_to_all(known.fact.id);
-            Reverse((*way, is_news, self.run.longest_of(&known.fact.asked_by)))
+            Reverse((
+                *way,
+                is_news,
+                known.fact.is_secret(),
+                self.run.longest_of(&known.fact.asked_by),
+            ))
         });
         best.map(|(_, known)| known)
     }
@@ -118,6 +129,14 @@ impl Inquiry {
 
     fn way_by_words(&self, known: &KnownFact, mind: FactMind<'_>) -> Option<AskingWay> {
         let fact = &known.fact;
+        // Who is told a fact confirms it if they have witnessed it, and is not reminded of another by chance.
+        if self
+            .retold
+            .as_ref()
+            .is_some_and(|retold| retold.id != fact.id || known.kind == PromptFactKind::Hearsay)
+        {
+            return None;
+        }
         let shared = fact.terms.count_in(&self.terms);
         let is_new_secret = fact.is_secret() && !mind.is_known_to_all(fact.id);
         // A secret whose author has said how to ask for it doesn't slip out over one word.

@@ -49,7 +49,14 @@ impl KnownFact {
         }
     }
 
-    /// What a script says.
+    pub(super) fn scripted(&self) -> String {
+        match self.kind {
+            PromptFactKind::Hearsay => format!("I only know what I have heard: {}", self.words()),
+            _ => self.words().to_owned(),
+        }
+    }
+
+    /// The speaker's own words for it, if its author has written any.
     pub(super) fn words(&self) -> &str {
         let own = self
             .fact

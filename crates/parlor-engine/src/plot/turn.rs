@@ -62,8 +62,8 @@ impl PlotTurn<'_> {
                 .any(|fact| fact.is_secret() && mind.kind_of(fact).is_none()),
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
-                .or(asked.as_ref().map(KnownFact::words))
-                .map(str::to_owned),
+                .map(str::to_owned)
+                .or(asked.as_ref().map(KnownFact::scripted)),
             scripted_call: rule.map(|(action, rule)| ToolCall {
                 name: action.name.clone(),
                 arguments: rule.arguments.to_string(),

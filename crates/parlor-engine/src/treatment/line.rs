@@ -10,6 +10,9 @@ const BYTES_MAX: usize = 2_000;
 /// Maximum number of words in a name.
 const NAME_WORDS_MAX: usize = 3;
 
+/// They are passed over, so that "Mrs Pruitt" addresses whom "Pruitt" does.
+const TITLES: [&str; 4] = ["dr", "mr", "mrs", "ms"];
+
 /// The text between two commas or other punctuation marks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Clause {
@@ -71,6 +74,8 @@ struct Tokenizer<'a> {
 impl Tokenizer<'_> {
     fn take(&mut self, token: &LineToken<'_>) {
         match token {
+            LineToken::Word(word)
+                if TITLES.iter().any(|title| word.eq_ignore_ascii_case(title)) => {}
             LineToken::Word(word) => {
                 let mut letters = word.chars();
                 let has_capital = letters.next().is_some_and(char::is_uppercase)

@@ -53,6 +53,9 @@ struct WireLine {
     at: i64,
     #[prost(string, optional, tag = "7")]
     care: Option<String>,
+    /// [`LineChanges`] as JSON, if there are any.
+    #[prost(string, optional, tag = "8")]
+    changes: Option<String>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -77,6 +80,9 @@ impl From<SessionPush> for WirePush {
                     content: line.text,
                     fallback: line.fallback,
                     at: line.at.timestamp_micros(),
+                    changes: Some(&line.changes)
+                        .filter(|changes| !changes.is_empty())
+                        .and_then(|changes| serde_json::to_string(changes).ok()),
                     care: line.care.and_then(|care| serde_json::to_string(&care).ok()),
                 };
                 (session, PushKind::Line(line))
@@ -120,7 +126,10 @@ impl WirePush {
                     fallback: line.fallback,
                     at: DateTime::from_timestamp_micros(line.at)?,
                     care: line.care.and_then(|json| serde_json::from_str(&json).ok()),
-                    changes: LineChanges::default(),
+                    changes: match line.changes {
+                        Some(json) => serde_json::from_str(&json).ok()?,
+                        None => LineChanges::default(),
+                    },
                 };
                 SessionPush::Line(session, line)
             }

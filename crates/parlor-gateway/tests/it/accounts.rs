@@ -1,15 +1,17 @@
 //! People look after their own account: their name, their password, and where they are signed in.
 
-use crate::house::{Answer, app, called_from, house, post, send};
+use crate::house::{Answer, app, auth_service, called_from, house, noon, post, send};
 use crate::ws;
 use axum::Router;
 use axum::body::Body;
 use axum::http::{Request, StatusCode};
 use futures::StreamExt;
 use http_body_util::BodyExt;
-use parlor_gateway::Gateway;
+use parlor_gateway::{AuthMode, Gateway};
+use parlor_model::ManualClock;
 use parlor_ports::accounts::AccountStore;
 use serde_json::{Value, json};
+use std::sync::Arc;
 use std::time::Duration;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
@@ -109,10 +111,18 @@ async fn people_change_their_password_and_stay_where_they_did() {
 
 #[tokio::test]
 async fn people_see_where_they_are_signed_in_and_end_it() {
-    let (_, app) = app();
-    let first = Marla::at(&app).await;
-    let second = Marla::at(&app).await;
-    let third = Marla::at(&app).await;
+    let (house, mut options) = house();
+    let clock = Arc::new(ManualClock::new(noon()));
+    options.clock = clock.clone();
+    options.sign_in = AuthMode::Here(auth_service(&house, clock.clone()));
+    let app = Gateway::new(options).router();
+    let sign_in_later = async || {
+        clock.advance(Duration::from_secs(1));
+        Marla::at(&app).await
+    };
+    let first = sign_in_later().await;
+    let second = sign_in_later().await;
+    let third = sign_in_later().await;
     let list = async || {
         let list = first.ask("GET", "/me/sign-ins", json!({})).await.json();
         list["items"].as_array().unwrap().clone()

@@ -1,16 +1,14 @@
 //! The directory of bots.
 
-use crate::house::conversation;
-use crate::house::{House, called_from, get, house, noon, post, slug, world};
+use crate::house::{House, called_from, conversation, get, house, noon, post, slug, world};
 use crate::store::wait;
 use async_trait::async_trait;
 use axum::Router;
 use axum::http::StatusCode;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_gateway::Gateway;
-use parlor_model::Conversation;
 use parlor_model::world::Access;
-use parlor_model::{ConversationId, Slug};
+use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::bots::{BotApi, BotError, BotReply, BotRequest, KeyHolder};
 use parlor_ports::directory::{Directory, Lease, NewBot};
 use serde_json::json;

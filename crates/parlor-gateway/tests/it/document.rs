@@ -1,8 +1,7 @@
 //! The OpenAPI document says what the server does.
 
 use crate::directory::register_bots;
-use crate::house::{Answer, House, TALK, app, get, house, post, send};
-use crate::house::{message, noon, slug};
+use crate::house::{Answer, House, TALK, app, get, house, message, noon, post, send, slug};
 use crate::store::{in_private, wait};
 use axum::Router;
 use axum::body::Body;
@@ -11,8 +10,7 @@ use jsonschema::Validator;
 use parlor_model::room::TalkOptions;
 use parlor_model::{AccountId, ConversationStatus, Message, MessageId, Session, SpeakerRole};
 use parlor_ports::accounts::AccountStore;
-use parlor_ports::sessions::NewLine;
-use parlor_ports::sessions::{SessionAppends, Sessions};
+use parlor_ports::sessions::{NewLine, SessionAppends, Sessions};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -455,6 +453,8 @@ async fn every_operation_answers_as_documented() {
             // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
+            // No fact has that id, and no world here is a mystery.
+            || ["unknown_fact", "no_mystery"].iter().any(|code| good.text.contains(code))
             // Fault injection is not enabled.
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             // This house has no rooms, and its worlds are fixed.
@@ -494,7 +494,7 @@ fn marla(house: &House) -> AccountId {
 }
 
 /// Gives Marla a chat with one line, unless she has it.
-fn begin_chat(house: &House) {
+pub(crate) fn begin_chat(house: &House) {
     let chat = Session {
         id: TALK,
         world: slug("friends"),

@@ -380,7 +380,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         quota: house.clone(),
         web: true,
         ops: Ops::Loopback,
-        sign_in: AuthMode::Here(auth_service(&house)),
+        sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),
         allowed_hosts: vec!["parlor.example".to_owned()],
         allowed_origins: vec!["https://chat.example".to_owned()],
         chat: None,
@@ -396,10 +396,10 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
 }
 
 /// Signs people in, with a key of its own.
-fn auth_service(house: &Arc<House>) -> AuthService {
+pub(crate) fn auth_service(house: &Arc<House>, clock: Arc<ManualClock>) -> AuthService {
     let directory = tempfile::tempdir().unwrap();
     let key = SigningKey::load_or_make(directory.path()).unwrap();
-    let auth = Auth::new(house.clone(), Arc::new(ManualClock::new(noon())));
+    let auth = Auth::new(house.clone(), clock);
     AuthService::new(auth, key, counting_ids(), Proxies::default())
 }
 

@@ -1,7 +1,6 @@
 //! Live events over a real connection.
 
-use crate::house::{House, TALK, conversation, house, message};
-use crate::house::{house_on, noon};
+use crate::house::{House, TALK, conversation, house, house_on, message, noon};
 use crate::store::{in_private, wait};
 use parlor_gateway::{Gateway, GatewayOptions, serve};
 use parlor_model::{ConversationId, Message};

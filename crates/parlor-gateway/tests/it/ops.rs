@@ -11,9 +11,10 @@ use axum::http::{Request, StatusCode};
 use chrono::TimeDelta;
 use parlor_gateway::{Gateway, Ops};
 use parlor_model::trace::SpanContext;
-use parlor_model::{Conversation, ConversationId, ConversationKind};
-use parlor_model::{Effects, EventId, LatencyBreakdown, Message, NewMessage, OutboxRow};
-use parlor_model::{Envelope, EventBody};
+use parlor_model::{
+    Conversation, ConversationId, ConversationKind, Effects, Envelope, EventBody, EventId,
+    LatencyBreakdown, Message, NewMessage, OutboxRow,
+};
 use parlor_ports::directory::Directory;
 use parlor_ports::pacing::Pacing;
 use parlor_ports::presence::{DesiredState, Presence};
@@ -358,7 +359,7 @@ async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
         }),
     };
     house.say_all([
-        timed(line.clone(), [1_000_000, 400, 10, 90]),
+        timed(line.clone(), [1_048_576, 400, 10, 90]),
         timed(answer, [1_499_000, 900, 0, 100]),
     ]);
     let seen = get(&app, &format!("/api/messages/{}", line.id))
@@ -397,7 +398,7 @@ async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
     assert_eq!(
         hop["micros"],
         json!({
-            "waited": 1_000_000, "loaded": 400, "decided": 10, "spoke": 90, "committed": 1_499_000
+            "waited": 1_048_576, "loaded": 400, "decided": 10, "spoke": 90, "committed": 1_499_000
         })
     );
     assert_eq!(hop["spokenAt"], seen["message"]["createdAt"]);

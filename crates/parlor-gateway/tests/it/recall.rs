@@ -1,12 +1,15 @@
 //! Search, and a character's profile.
 
-use crate::house::{app, get};
+use crate::house::{TALK, app, get, message};
+use crate::store::{in_private, wait};
 use axum::http::StatusCode;
+use parlor_model::Message;
+use parlor_ports::recall::Recall;
 use serde_json::json;
 
 #[tokio::test]
 async fn a_search_gives_lines_with_their_conversation_and_marks_what_was_found() {
-    let (_, app) = app();
+    let (house, app) = app();
     let answer = get(&app, "/api/search?q=PARTS%20line&limit=2").await;
     assert_eq!(answer.status, StatusCode::OK, "{}", answer.text);
     let found = answer.json();
@@ -24,10 +27,16 @@ async fn a_search_gives_lines_with_their_conversation_and_marks_what_was_found()
         .json();
     assert_eq!(rest["items"].as_array().unwrap().len(), 1);
     assert_eq!(rest["nextCursor"], json!(null));
+    let wordy = Message {
+        text: "a newer line that says many other things besides its parts".to_owned(),
+        ..message(TALK, 4)
+    };
+    house.say_all([in_private(wordy)]);
+    wait(house.index_words(10));
     let best = get(&app, "/api/search?q=parts&sort=best&world=friends")
         .await
         .json();
-    assert_eq!(best["items"][0]["message"]["order"], 1);
+    assert_eq!(best["items"][0]["message"]["order"], 3);
 }
 
 #[tokio::test]

@@ -1,5 +1,6 @@
 //! Signing up, in and out, over HTTP.
 
+use crate::document::begin_chat;
 use crate::house::{Answer, app, called_from, get, house, post, send};
 use axum::Router;
 use axum::body::Body;
@@ -313,6 +314,7 @@ async fn everything_of_a_person_is_exported_and_goes() {
     let account = registered(&app, "marla").await;
     let tokens = tokens(&app, "marla").await;
     let id = account["id"].as_str().unwrap().parse().unwrap();
+    begin_chat(&house);
     house
         .pay(id, 7, "gift", crate::house::noon())
         .await

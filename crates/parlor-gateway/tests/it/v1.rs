@@ -6,16 +6,14 @@ use async_trait::async_trait;
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
-use chrono::TimeDelta;
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use parlor_gateway::{Gateway, GatewayOptions};
 use parlor_ports::PortError;
 use parlor_ports::completion::{
     AnswerEnding, CharacterAnswer as Said, CharacterCompletion, CompletionError,
     CompletionListener, CompletionRequest, HistorySpeaker,
 };
-use parlor_ports::keys::ApiKeys;
-use parlor_ports::keys::{ApiKey, KEY_BYTES, KeyRecord};
+use parlor_ports::keys::{ApiKey, ApiKeys, KEY_BYTES, KeyRecord};
 use serde_json::{Value, json};
 use std::sync::Arc;
 

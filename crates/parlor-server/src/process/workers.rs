@@ -227,8 +227,8 @@ impl Server {
 
     /// Keeps a world going as its trigger says, or as it is asked to.
     pub(crate) fn start_jobs(&self, world: &World, starts: Starts) {
-        // Bots begin by themselves.
-        if world.has_chat() || world.has_bots() {
+        // Bots begin by themselves, and suspects would print their clues.
+        if world.has_chat() || world.has_bots() || world.plot.mystery.is_some() {
             return;
         }
         let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
@@ -277,6 +277,7 @@ impl Starts {
             _ if world.has_chat() => {
                 "they wait for somebody to sign up and talk, at /chat or /rooms".to_owned()
             }
+            _ if world.plot.mystery.is_some() => "the suspects wait to be questioned".to_owned(),
             _ if world.has_bots() => "bots come, talk and go by themselves".to_owned(),
             (Self::None, _) => "nothing begins until it is asked for".to_owned(),
             (_, TriggerStart::Cron) => format!(

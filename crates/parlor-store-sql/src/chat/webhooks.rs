@@ -55,10 +55,7 @@ impl Webhooks for dyn Database {
         limit: u32,
     ) -> PortResult<Vec<WebhookDelivery>> {
         let take = query!(TAKE, webhook, now, until, limit);
-        let mut taken: Vec<WebhookDelivery> =
-            self.rows("take deliveries of a webhook", take).await?;
-        taken.sort_by_key(|delivery| delivery.number);
-        Ok(taken)
+        self.rows("take deliveries of a webhook", take).await
     }
 
     async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()> {

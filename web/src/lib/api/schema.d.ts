@@ -1128,6 +1128,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/storage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How large the store is
+         * @description With its growth, and how long its room will last.
+         */
+        get: operations["storage"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/sync": {
         parameters: {
             query?: never;
@@ -1412,6 +1432,51 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/worlds/{world}/facts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The facts that were posted
+         * @description Secrets are listed only for an administrator.
+         */
+        get: operations["posted_facts"];
+        put?: never;
+        /**
+         * Make something happen
+         * @description Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
+         *     shows as narration. With an `Idempotency-Key` it happens once, however often it is sent.
+         */
+        post: operations["post_fact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/facts/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Withdraw a fact
+         * @description Nobody knows it any more. Lines in which it was told stay as they are.
+         */
+        delete: operations["withdraw_fact"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/worlds/{world}/knows": {
         parameters: {
             query?: never;
@@ -1422,7 +1487,7 @@ export interface paths {
         /**
          * Who knows it, since when and from whom
          * @description Gossip is followed by its cause, in whatever words it was told. What people said in sessions and rooms is only
-         *     searched for a signed-in administrator, and that is logged.
+         *     searched for a signed-in administrator, and that is logged. Only an administrator finds secrets.
          */
         get: operations["who_knows"];
         put?: never;
@@ -1778,6 +1843,46 @@ export interface paths {
          * @description Characters use the new name from your next connection on. `gossip` holds at once, also in rooms that are open.
          */
         patch: operations["change_account"];
+        trace?: never;
+    };
+    "/me/cases/{world}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What you have found out
+         * @description The facts that you were told in your chats and rooms in this world. Deleting those starts the case over.
+         */
+        get: operations["read_case"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/cases/{world}/accusation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Accuse somebody
+         * @description It closes your case, right or wrong, and shows the truth. A second accusation changes nothing.
+         */
+        post: operations["accuse"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/me/check-ins": {
@@ -2851,6 +2956,30 @@ export interface components {
             zone?: string | null;
         };
         /**
+         * @description Whom you accuse.
+         * @example {
+         *       "character": "the-butler"
+         *     }
+         */
+        Accusation: {
+            /** @description Slug or name. */
+            character: string;
+        };
+        /** @description Something that a character does. Parlor carries out nothing. */
+        ActionShape: {
+            /** @description They fit its parameters. */
+            arguments: Record<string, never>;
+            /** @description Slug of the character. */
+            character: string;
+            /**
+             * Format: uuid
+             * @description The same however it reaches you: carry out each id once.
+             */
+            id: string;
+            /** @description One of the world's actions. */
+            name: string;
+        };
+        /**
          * @description How to deliver the answer.
          * @example {
          *       "stream": false
@@ -3237,6 +3366,25 @@ export interface components {
             whole_card: {
                 [key: string]: unknown;
             };
+        };
+        /** @description What you have found out in a world. */
+        CaseShape: {
+            /** @description In the order in which you learned them. */
+            facts: components["schemas"]["LearnedFact"][];
+            verdict: components["schemas"]["CaseVerdict"] | null;
+        };
+        /** @description The end of a case. */
+        CaseVerdict: {
+            /** @description Name of whom you accused. */
+            accused: string;
+            /** @description Name of who did it. */
+            culprit: string;
+            /** @description All secrets of the world file. */
+            secrets: components["schemas"]["SecretTrail"][];
+            /** @description They are the same. */
+            solved: boolean;
+            /** @description What really happened. */
+            truth: string;
         };
         /**
          * @description A character of the cast.
@@ -3988,6 +4136,30 @@ export interface components {
             /** @description Slug of the world. */
             world: string;
         };
+        /** @description One page of a world's posted facts. */
+        FactList: {
+            /** @description Oldest first. */
+            items: components["schemas"]["FactShape"][];
+            /**
+             * Format: int64
+             * @description Pass it as `after` to get the next page; null on the last page.
+             */
+            nextAfter: number | null;
+        };
+        /** @description Something that has happened. */
+        FactShape: {
+            /**
+             * Format: uuid
+             * @description Its id; in a talk, that of its line too.
+             */
+            id: string;
+            /** @description Slugs of its witnesses, or of their groups and places; null for everybody. */
+            known_by: string[] | null;
+            /** @description They keep it. */
+            secret: boolean;
+            /** @description The words. */
+            text: string;
+        };
         /**
          * @description The settings of a fault; all are optional.
          * @example {
@@ -4419,6 +4591,8 @@ export interface components {
             nextCursor: string | null;
             /** @description Where they are, or where they go; null before the first run. */
             place: string | null;
+            /** @description Months of which moves of the world are missing, if any. */
+            removed?: components["schemas"]["MonthGap"][];
             /** @description True while they are on the way there. */
             travelling: boolean;
         };
@@ -4479,6 +4653,27 @@ export interface components {
             /** @description The provider's own words; null if there were none. */
             providerSaid: string | null;
         };
+        /** @description A fact that you were told. */
+        LearnedFact: {
+            /**
+             * Format: date-time
+             * @description When.
+             */
+            at: string;
+            /** @description It was a lie, and you have heard the truth since. */
+            exposed: boolean;
+            /** @description Name of the character who told you; null for a person. */
+            from: string | null;
+            /** @description It was a secret. */
+            secret: boolean;
+            /**
+             * Format: uuid
+             * @description The chat or room.
+             */
+            talk: string;
+            /** @description The words. */
+            text: string;
+        };
         /** @description A character's bond with another. */
         Liking: {
             /**
@@ -4519,6 +4714,8 @@ export interface components {
         };
         /** @description One line of a session. */
         LineShape: {
+            /** @description What the character does with it. */
+            actions?: components["schemas"]["ActionShape"][];
             /** @description Which of them `content` is, from 0. */
             chosen?: number | null;
             /** @description The words. */
@@ -4534,6 +4731,8 @@ export interface components {
              * @description Its id; pass it as `?after=` to continue after it.
              */
             id: string;
+            /** @description True if nobody said it: it is something that happened in the talk. */
+            narration?: boolean;
             /**
              * Format: int32
              * @description 1..n over the session.
@@ -4556,6 +4755,8 @@ export interface components {
             timestamp: string;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
+            /** @description Ids of the actions that were withdrawn when it was regenerated. */
+            withdrawn?: string[];
         };
         /** @description One page of a list. */
         List_BundledWorld: {
@@ -5183,6 +5384,8 @@ export interface components {
                  *     scripted lines.
                  */
                 model: string | null;
+                /** @description Omitted if it is no mystery. */
+                mystery?: components["schemas"]["MysteryShape"];
                 /** @description Its slug. */
                 name: string;
                 ownLife: components["schemas"]["OwnLifeState"] | null;
@@ -5393,6 +5596,24 @@ export interface components {
             /** @description The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`. */
             scriptedWorlds: string[];
         };
+        /** @description How much of a world's month is no longer in the store. */
+        MonthGap: {
+            /**
+             * Format: int64
+             * @description Moved into an archive, which the operator can put back.
+             */
+            archived: number;
+            /**
+             * Format: int64
+             * @description Deleted by retention.
+             */
+            expired: number;
+            /**
+             * @description In UTC.
+             * @example 2026-01
+             */
+            month: string;
+        };
         /**
          * @description How a companion feels.
          * @enum {string}
@@ -5511,6 +5732,17 @@ export interface components {
             /** @description Slug or name of the place. */
             to?: string;
         };
+        /** @description A case to solve; see `/me/cases/{world}`. */
+        MysteryShape: {
+            /** @description What a player knows at the start. */
+            briefing: string;
+            /** @description How many facts a player must have been told before they may accuse. */
+            facts_min: number;
+            /** @description Questions to begin with. */
+            questions: string[];
+            /** @description How many secrets there are to find. */
+            secrets: number;
+        };
         /**
          * @description Something for the character to remember.
          * @example {
@@ -5522,6 +5754,28 @@ export interface components {
             /** @description True: it is always in mind. */
             pinned?: boolean;
             /** @description At most 20,000 characters. */
+            text: string;
+        };
+        /**
+         * @description Something that happens.
+         * @example {
+         *       "text": "The espresso machine has exploded.",
+         *       "known_by": [
+         *         "rachel"
+         *       ]
+         *     }
+         */
+        NewFact: {
+            /** @description Its witnesses: characters, groups, or places with those who are there now. Default: everybody. */
+            known_by?: string[] | null;
+            /** @description True if they are to keep it. A model may be talked out of it. */
+            secret?: boolean;
+            /**
+             * Format: uuid
+             * @description Id of the chat or room in which alone it happens: one of yours, or any for an administrator or operator.
+             */
+            talk?: string | null;
+            /** @description A sentence or two that stand by themselves. */
             text: string;
         };
         /**
@@ -6097,6 +6351,8 @@ export interface components {
         };
         /** @description A line of a room. */
         RoomLineShape: {
+            /** @description What the character does with it. */
+            actions?: components["schemas"]["ActionShape"][];
             /** @description Which of them `content` is, from 0. */
             chosen?: number | null;
             /** @description The words. */
@@ -6116,6 +6372,8 @@ export interface components {
              * @description Its id.
              */
             id: string;
+            /** @description True if nobody said it: it is something that happened in the talk. */
+            narration?: boolean;
             /**
              * Format: int32
              * @description Counts all lines of the room, also those that you did not hear.
@@ -6154,6 +6412,8 @@ export interface components {
             versions?: string[] | null;
             /** @description Only they heard it. */
             whisper: boolean;
+            /** @description Ids of the actions that were withdrawn when it was regenerated. */
+            withdrawn?: string[];
         };
         /** @description Somebody's rooms. */
         RoomList: {
@@ -6345,6 +6605,8 @@ export interface components {
          *     }
          */
         SaidLine: {
+            /** @description The names of the only actions that the answer may take. Default: all that the character has. */
+            actions?: string[] | null;
             /** @description The words. If they are blank, the character goes on. */
             content: string;
             /**
@@ -6362,6 +6624,8 @@ export interface components {
          *     }
          */
         SaidRoomLine: {
+            /** @description The names of the only actions that the answer may take. Default: all that the character has. */
+            actions?: string[] | null;
             /** @description The words. If they are blank, a character goes on. */
             content: string;
             /**
@@ -6375,6 +6639,27 @@ export interface components {
             to?: unknown;
             /** @description Who alone hears it, in the form of `to`; or true for those in `to`. */
             whisper?: unknown;
+        };
+        /** @description A secret was told while you were there. */
+        SecretTelling: {
+            /**
+             * Format: date-time
+             * @description When.
+             */
+            at: string;
+            /** @description Names of the other characters who heard it. */
+            before: string[];
+            /** @description Name of the character who told it; null for a person. */
+            by: string | null;
+        };
+        /** @description How a secret travelled in your case. */
+        SecretTrail: {
+            /** @description Names of its first witnesses. */
+            known_by: string[];
+            /** @description The words. */
+            text: string;
+            /** @description Oldest first; empty if you never heard it. */
+            told: components["schemas"]["SecretTelling"][];
         };
         /** @description One page of a person's sessions. */
         SessionList: {
@@ -6506,10 +6791,11 @@ export interface components {
          */
         SpeakerRole: "ai" | "user";
         /**
-         * @description How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits.
+         * @description How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits, the
+         *     case of a mystery.
          * @enum {string}
          */
-        Stage: "table" | "map" | "nest" | "street" | "wall";
+        Stage: "table" | "map" | "nest" | "street" | "wall" | "case";
         /**
          * @description A request for a conversation; omitted fields are drawn by the world's dice.
          * @example {
@@ -6608,6 +6894,29 @@ export interface components {
              * @description Envelopes that are still to be sent, or in transit on a bus that stores nothing.
              */
             outboxDepth: number;
+        };
+        /** @description How much room the store takes and has. */
+        StorageReport: {
+            /**
+             * Format: int64
+             * @description Of tables and indexes.
+             */
+            bytes: number;
+            /**
+             * Format: double
+             * @description At the rate of the last day; null in a store's first minute.
+             */
+            bytesPerDay: number | null;
+            /**
+             * Format: double
+             * @description Null if it does not grow, or its room is unknown.
+             */
+            daysUntilFull: number | null;
+            /**
+             * Format: int64
+             * @description Null for PostgreSQL without the setting `store_capacity_bytes`.
+             */
+            freeBytes: number | null;
         };
         /**
          * @description A message as `/api/sync` shows it.
@@ -7028,7 +7337,10 @@ export interface components {
              * @description For gossip: the id of the line that it passes on.
              */
             passesOn: string | null;
-            /** @description Which of these it is: `world`, `session` or `room`. */
+            /**
+             * @description Which of these it is: `world`, `session` or `room`. Or `fact`: then its audience are the first witnesses, and one
+             *     from the world file has the time 1970-01-01.
+             */
             talk: string;
             /** @description The words. */
             text: string;
@@ -7092,6 +7404,8 @@ export interface components {
              *     scripted lines.
              */
             model: string | null;
+            /** @description Omitted if it is no mystery. */
+            mystery?: components["schemas"]["MysteryShape"];
             /** @description Its slug. */
             name: string;
             ownLife: components["schemas"]["OwnLifeState"] | null;
@@ -7368,6 +7682,15 @@ export interface operations {
             };
             /** @description `name_taken`, `stale` */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `archived` */
+            410: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -9154,6 +9477,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `archived` */
+            410: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -10259,6 +10591,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `archived` */
+            410: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -10336,6 +10677,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `archived` */
+            410: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -10402,6 +10752,15 @@ export interface operations {
             };
             /** @description `unknown_conversation` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `archived` */
+            410: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -10911,6 +11270,15 @@ export interface operations {
             };
             /** @description `unknown_conversation`, `unknown_world` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `archived` */
+            410: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -12377,6 +12745,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `archived` */
+            410: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -12878,6 +13255,62 @@ export interface operations {
             };
             /** @description `unknown_world` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    storage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As it is now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StorageReport"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14382,6 +14815,322 @@ export interface operations {
                 };
             };
             /** @description `unknown_character` (with the cast), `not_public`, `same_character`, `message_too_long`, `topic_too_long` (with the limit), `invalid_text`, `idempotency_key_reused`, `refused` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    posted_facts: {
+        parameters: {
+            query?: {
+                /** @description The `nextAfter` of the page before. */
+                after?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description One page. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactList"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    post_fact: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description 1 to 200 visible ASCII characters of the caller's choice. */
+                "Idempotency-Key"?: string | null;
+            };
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["NewFact"];
+            };
+        };
+        responses: {
+            /** @description It has happened. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FactShape"];
+                };
+            };
+            /** @description `invalid_idempotency_key`, `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `too_many_facts`, `idempotency_key_reused` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    withdraw_fact: {
+        parameters: {
+            query?: {
+                /** @description Id of the chat or room, if it happened in one. */
+                talk?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+                /** @description Id of the fact. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is withdrawn, or was before. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_fact`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_talk` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -16141,6 +16890,191 @@ export interface operations {
             };
             /** @description `too_fast` */
             429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_case: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Your case. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CaseShape"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    accuse: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["Accusation"];
+            };
+        };
+        responses: {
+            /** @description Your case, with its verdict. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CaseShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `no_mystery` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `too_early` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -1,10 +1,16 @@
+<script lang="ts">
+  const PANELS = [20, 160, 300, 440, 580, 720, 860];
+  const WINDOWS = [200, 500, 800];
+  const LAMPS = [350, 650];
+</script>
+
 <!-- A panelled room with the night outside, and an outline in chalk. -->
 <svg viewBox="0 0 1000 640" preserveAspectRatio="xMidYMid slice" aria-hidden="true">
   <path class="wood" d="M0 300h1000v130H0Z" />
-  {#each [20, 160, 300, 440, 580, 720, 860] as x (x)}<path class="groove" d="M{x} 322h120v86H{x}Z" />{/each}
+  {#each PANELS as x (x)}<path class="groove" d="M{x} 322h120v86H{x}Z" />{/each}
   <path class="boards" d="M0 430h1000v210H0Z" />
   <path class="groove" d="M0 462h1000M0 506h1000M0 564h1000M140 430 20 640M860 430l120 210" />
-  {#each [200, 500, 800] as x (x)}
+  {#each WINDOWS as x (x)}
     <g transform="translate({x})">
       <path class="night" d="M-78 270V118a78 78 0 0 1 156 0v152Z" />
       <path class="sea" d="M-78 208q20-8 39 0t39 0 39 0 39 0v62H-78Z" />
@@ -15,7 +21,7 @@
     </g>
   {/each}
   <path class="moon" d="M530 76a22 22 0 1 0 22 34 24 24 0 0 1-22-34Z" />
-  {#each [350, 650] as x (x)}
+  {#each LAMPS as x (x)}
     <circle class="glow" cx={x} cy="140" r="46" />
     <path class="rod" d="M{x} 150v30" />
     <path class="moon" d="M{x - 10} 124h20l8 28h-36Z" />

@@ -116,6 +116,8 @@ fn first_request(world: &World, address: SocketAddr) -> String {
         format!(
             "  sign up    curl -X POST http://{address}/register -H 'content-type: application/json' \\\n               -d '{person}'"
         )
+    } else if world.plot.mystery.is_some() {
+        format!("  play       http://{address}/worlds/{}", world.name)
     } else if world.has_bots() {
         format!("  who is in  curl http://{address}/api/directory")
     } else if let Some(alias) = world.trigger.aliases.first() {
