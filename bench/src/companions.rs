@@ -472,8 +472,8 @@ async fn at_a_rate<T: Send + 'static>(
 
 fn kb_each(before: u64, after: u64, n: usize) -> f64 {
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
-    let (grown, n) = (after.saturating_sub(before) as f64, n as f64);
-    grown / n / 1_000.0
+    let bytes_each = after.saturating_sub(before) as f64 / n as f64;
+    bytes_each / 1_000.0
 }
 
 /// The tokens of the accounts that all sessions belong to.

@@ -160,7 +160,9 @@ async fn crowd(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     );
     let one = |value: f64| std::iter::once(value).collect::<Samples>().spread();
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
-    let (peak_mib, at_once) = (peak as f64 / MIB, at_once as f64);
+    let peak_mib = peak as f64 / MIB;
+    #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
+    let at_once = at_once as f64;
     let figure = Figure::new("calls to a language model at once", "calls", one(at_once));
     report.add(figure.target(Target::AtLeast(1_000.0)));
     let figure = Figure::new("the same: peak memory", "MiB", one(peak_mib));

@@ -164,13 +164,13 @@ fn sqlite_rows(db: &rusqlite::Connection, columns: &Columns) -> Rows {
     columns.iter().map(read).collect()
 }
 
-/// A row for each empty table, whether or not it makes sense.
+/// A row for each empty table, whether or not it makes sense. Texts are JSON, which some indexes look into.
 fn sqlite_fill(db: &rusqlite::Connection, rows: &Rows) {
     db.pragma_update(None, "ignore_check_constraints", true)
         .unwrap();
     for table in rows.keys().filter(|table| rows[*table].is_empty()) {
         let sql = "SELECT name, CASE type WHEN 'INTEGER' THEN '1' WHEN 'REAL' THEN '0.5'
-                   WHEN 'BLOB' THEN 'zeroblob(16)' ELSE '''x''' END FROM pragma_table_info(?1)";
+                   WHEN 'BLOB' THEN 'zeroblob(16)' ELSE '''{}''' END FROM pragma_table_info(?1)";
         let mut statement = db.prepare(sql).unwrap();
         let fields = statement.query_map([table], |row| Ok((row.get(0)?, row.get(1)?)));
         let fields = fields.unwrap().map(Result::unwrap);

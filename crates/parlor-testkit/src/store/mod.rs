@@ -265,6 +265,12 @@ macro_rules! store_conformance {
             what_somebody_has_is_listed
             events_of_a_session_go_with_it
             a_batch_goes_on_without_who_is_gone
+            no_conversation_expires_while_it_is_under_way
+            many_at_once_expire_each_item_once
+            an_archived_conversation_comes_back_beside_newer_ones
+            what_changes_while_it_is_archived_stays
+            a_feed_outlives_its_old_posts
+            a_run_outlives_its_old_moves
         }
     };
 }
@@ -414,12 +420,6 @@ macro_rules! store_passing_conformance {
             a_cookie_is_no_refresh_token
             a_secret_is_changed_once_by_many_at_once
             grants_end
-            no_conversation_expires_while_it_is_under_way
-            many_at_once_expire_each_item_once
-            an_archived_conversation_comes_back_beside_newer_ones
-            what_changes_while_it_is_archived_stays
-            a_feed_outlives_its_old_posts
-            a_run_outlives_its_old_moves
             a_notebook_expires_only_after_the_last_talk
             idle_rooms_and_their_hosts_are_found
             sizes_are_kept_for_a_day

@@ -15,7 +15,7 @@
     display: flex;
     flex-wrap: wrap;
     gap: var(--s1);
-    max-height: 4.6rem;
+    max-height: 5.7rem;
     overflow-y: auto;
     padding-block: 2px;
   }

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import Users from '@lucide/svelte/icons/users';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
@@ -74,7 +73,7 @@
   <section class="talk" aria-labelledby="talk-title">
     <RoomHead {talk} {company}>
       {#if caseWorld && !isWide.current}
-        <button type="button" class="button small" onclick={() => (showsNotes = true)}><NotebookPen size={16} aria-hidden="true" /> Notes</button>
+        <button type="button" class="button small" onclick={() => (showsNotes = true)}>Notes</button>
       {/if}
       {#if table && !hasSeatsBeside}
         <button type="button" class="button small" aria-label="Seats and invitation" onclick={() => (showsSeats = true)}><Users size={16} aria-hidden="true" /> Seats</button>
