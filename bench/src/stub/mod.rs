@@ -87,6 +87,10 @@ async fn complete(State(shared): State<Arc<Shared>>, Json(request): Json<Value>)
     tokio::time::sleep(Duration::from_millis(least_ms) + spread).await;
     shared.running.fetch_sub(1, Ordering::Relaxed);
     let text = format!("{TOOK}{} microseconds.", started.elapsed().as_micros());
+    if request["stream"] == true {
+        let chars = text.len();
+        return events::streamed(text, chars, Duration::ZERO);
+    }
     Json(json!({
         "id": format!("stub-{number}"), "object": "chat.completion", "created": 0, "model": "stub",
         "choices": [{
