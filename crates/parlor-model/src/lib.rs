@@ -17,6 +17,7 @@ pub mod check_in;
 pub mod client;
 pub mod clock;
 pub mod companion;
+pub mod container;
 pub mod conversation;
 pub mod crisis;
 pub mod dice;

@@ -1,0 +1,69 @@
+//! Advice for processes that run in a container, where a loopback address does not lead to the host.
+
+use std::net::IpAddr;
+
+/// The name under which a container reaches the machine that runs it.
+pub const HOST_NAME: &str = "host.docker.internal";
+
+/// Returns true if this process runs in a container. Parlor's image sets the variable `container`, as Podman does for
+/// every image.
+pub fn is_inside() -> bool {
+    std::env::var_os("container").is_some_and(|value| !value.is_empty())
+}
+
+/// Explains why nothing answers at `address`, if it is a loopback address and this process runs in a container.
+/// `address` is a URL, or a host with an optional port.
+pub fn loopback_advice(address: &str) -> Option<String> {
+    let host = loopback_host(address).filter(|_| is_inside())?;
+    Some(format!(
+        "in a container, {host} is the container itself. For a program on the host, write {HOST_NAME} instead, let \
+         the program listen on an address other than 127.0.0.1, and on Linux start the container with \
+         --add-host {HOST_NAME}:host-gateway"
+    ))
+}
+
+/// Returns `address` with the host's name in place of a loopback address, or `None` if it has no loopback address.
+pub fn on_the_host(address: &str) -> Option<String> {
+    Some(address.replacen(loopback_host(address)?, HOST_NAME, 1))
+}
+
+fn loopback_host(address: &str) -> Option<&str> {
+    let after_scheme = address.split_once("://").map_or(address, |(_, rest)| rest);
+    let after_user = after_scheme.rsplit('@').next()?;
+    let authority = after_user.split(['/', '?', ',']).next()?;
+    let host = match authority.find(']') {
+        Some(end) => &authority[..=end],
+        None => authority.split(':').next()?,
+    };
+
+    let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
+    let is_loopback = host.eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip| ip.is_loopback());
+    is_loopback.then_some(host)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn loopback_hosts_are_found_in_urls_and_bare_addresses() {
+        for (address, host) in [
+            ("127.0.0.1:1234", Some("127.0.0.1")),
+            ("http://LocalHost/v1", Some("LocalHost")),
+            ("http://[::1]:11434", Some("[::1]")),
+            ("postgres://ann:p@ss@localhost:5432/db", Some("localhost")),
+            ("amqp://localhost:secret@rabbitmq:5672", None),
+            ("http://192.168.1.7:1234/localhost", None),
+            ("embedded", None),
+        ] {
+            assert_eq!(loopback_host(address), host, "{address}");
+        }
+    }
+
+    #[test]
+    fn the_hosts_name_replaces_only_a_loopback_address() {
+        let moved = on_the_host("http://127.0.0.1:1234/v1");
+        assert_eq!(moved.unwrap(), "http://host.docker.internal:1234/v1");
+        assert_eq!(on_the_host("http://gpu.example:1234/v1"), None);
+    }
+}
