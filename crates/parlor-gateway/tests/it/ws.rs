@@ -191,6 +191,16 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
     tokio_tungstenite::connect_async(url).await.unwrap().0
 }
 
+/// Opens a connection and returns it with the sender of its updates. The server joins the chat only after the
+/// handshake, so the sender exists once the first frame has arrived, and not before.
+async fn join(chat: &Arc<FakeChat>, limits: ChatLimits) -> (Socket, mpsc::Sender<TalkUpdate>) {
+    let mut socket = connect(chat, limits).await;
+    let first = socket.next().await.unwrap().unwrap();
+    let first: Value = serde_json::from_str(first.to_text().unwrap()).unwrap();
+    assert_eq!(first["type"], "connection");
+    (socket, chat.sender.lock().take().unwrap())
+}
+
 /// Friends, as a world in which people talk with characters.
 fn for_people() -> Worlds {
     let mut friends = (*world("friends", Access::Session, &[])).clone();
@@ -289,14 +299,9 @@ async fn who_answers_no_ping_is_gone() {
 #[tokio::test]
 async fn who_leaves_frames_unread_is_shown_out_with_a_word() {
     let chat = Arc::new(FakeChat::default());
-    let mut socket = connect(&chat, ChatLimits::default()).await;
-    let text = match socket.next().await.unwrap().unwrap() {
-        Message::Text(text) => text,
-        other => panic!("{other:?}"),
-    };
-    assert!(text.contains("\"connection\""), "{text}");
+    let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     // The chat service does this when a client's queue is full.
-    drop(chat.sender.lock().take());
+    drop(sender);
     assert_eq!(end(&mut socket).await, Some(4409));
     has_left(&chat).await;
 }
@@ -309,8 +314,7 @@ async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
         send_time_max: Duration::from_millis(300),
         ..ChatLimits::default()
     };
-    let _socket = connect(&chat, limits).await;
-    let sender = chat.sender.lock().take().unwrap();
+    let (_socket, sender) = join(&chat, limits).await;
     let long = "x".repeat(1 << 20);
     let filling = async {
         while sender
@@ -328,9 +332,7 @@ async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
 #[tokio::test]
 async fn a_session_that_is_deleted_ends_with_a_word() {
     let chat = Arc::new(FakeChat::default());
-    let mut socket = connect(&chat, ChatLimits::default()).await;
-    socket.next().await.unwrap().unwrap();
-    let sender = chat.sender.lock().take().unwrap();
+    let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     sender.send(TalkUpdate::Gone).await.unwrap();
     assert_eq!(end(&mut socket).await, Some(4410));
 }
@@ -368,8 +370,7 @@ async fn frames_that_can_not_be_meant_end_a_connection_in_the_end() {
 #[tokio::test]
 async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() {
     let chat = Arc::new(FakeChat::default());
-    let mut socket = connect(&chat, ChatLimits::default()).await;
-    let sender = chat.sender.lock().take().unwrap();
+    let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     for (order, text) in [
         (1, "Hi!"),
         (2, "Ich will nicht mehr leben"),
@@ -383,7 +384,7 @@ async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() 
         sender.send(told(line)).await.unwrap();
     }
     let mut frames = Vec::new();
-    while frames.len() < 5 {
+    while frames.len() < 4 {
         let frame = socket.next().await.unwrap().unwrap();
         let frame: Value = serde_json::from_str(frame.to_text().unwrap()).unwrap();
         frames.push(frame);
@@ -392,8 +393,8 @@ async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() 
         .iter()
         .map(|frame| frame["type"].as_str().unwrap())
         .collect();
-    assert_eq!(kinds, ["connection", "echo", "echo", "help", "echo"]);
-    assert_eq!(frames[3]["answers"], frames[2]["id"]);
-    assert_eq!(frames[3]["language"], "de");
-    assert!(frames[3]["content"].as_str().unwrap().contains("116 123"));
+    assert_eq!(kinds, ["echo", "echo", "help", "echo"]);
+    assert_eq!(frames[2]["answers"], frames[1]["id"]);
+    assert_eq!(frames[2]["language"], "de");
+    assert!(frames[2]["content"].as_str().unwrap().contains("116 123"));
 }
