@@ -1,7 +1,9 @@
 //! Bots, as seen by somebody who starts and kills them.
 
 use futures::StreamExt;
-use lapin::options::{BasicAckOptions, BasicConsumeOptions, BasicPublishOptions};
+use lapin::options::{
+    BasicAckOptions, BasicConsumeOptions, BasicPublishOptions, QueueDeclareOptions,
+};
 use lapin::types::FieldTable;
 use lapin::{BasicProperties, Connection, ConnectionProperties, Consumer};
 use parlor_blackbox::{Api, Plain, SOON, Scratch, Setting, TestWorld, until, within};
@@ -161,6 +163,39 @@ async fn bots_come_and_are_killed_in_any_number_of_processes() {
         .await
         .expect(200);
     assert_eq!(dead["items"], serde_json::json!([]));
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn queues_of_departed_bots_stay_deleted_and_strays_are_removed() {
+    let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
+    let server = scratch.up(&["--bots", "6"]).await;
+    let api = server.api().await;
+    let staying = until_count(&api, 6).await;
+    let mut host = scratch.role("bot", &["--count", "6"]).await;
+    let all = until_count(&api, 12).await;
+    until_all_spoke(&api, &scratch.world.name, &all).await;
+    let departed = all.difference(&staying);
+    let queues: Vec<_> = departed.map(|name| scratch.world.queue(name)).collect();
+    let connection = Connection::connect(scratch.amqp(), ConnectionProperties::default());
+    let connection = connection.await.unwrap();
+    let channel = connection.create_channel().await.unwrap();
+
+    // The server's bots go on talking to the others until it notices that they have left.
+    assert!(host.terminate().await.0.success());
+    let durable = QueueDeclareOptions::durable();
+    let stray = channel.queue_declare(queues[0].as_str().into(), durable, FieldTable::default());
+    stray.await.unwrap();
+
+    let broker = Plain::connect(scratch.amqp()).await;
+    for queue in &queues {
+        until(&format!("{queue} is deleted"), || async {
+            broker.depth(queue).await.is_none()
+        })
+        .await;
+    }
+    let log = server.log();
+    assert!(!log.contains("declaring again"), "{log}");
 }
 
 /// The process that sweeps them out of the directory removes their inboxes while they rejoin.

@@ -17,6 +17,12 @@ pub(crate) fn undeclared(inbox: &str) -> PortError {
     PortError::terminal(&format!("unknown inbox '{inbox}'"), remedy)
 }
 
+/// The error for sending to a missing inbox that only its consumer may create.
+pub(crate) fn absent(inbox: &str) -> PortError {
+    let why = "its consumer has left, or has not created it yet";
+    PortError::terminal(&format!("inbox '{inbox}' does not exist"), why)
+}
+
 pub(crate) fn closed(bus: &str) -> PortError {
     PortError::terminal(bus, "it is closed: this process is shutting down")
 }

@@ -184,6 +184,14 @@ pub trait Bus: Send + Sync {
     /// Terminal if something with that name exists in another form; the message says how to fix it.
     async fn declare(&self, topology: &Topology) -> PortResult<()>;
 
+    /// Lets this process send to inboxes that come and go with their consumers, without creating them. Until such an
+    /// inbox is forgotten or removed, only [`Bus::declare`] or a subscription to it creates it; sending to it while
+    /// it is missing is an error. A bus that is not shared has no other process that could create it, and declares
+    /// it.
+    async fn add_routes(&self, topology: &Topology) -> PortResult<()> {
+        self.declare(topology).await
+    }
+
     /// Claims a world's resources on the bus for a store, so that no server with another store consumes its
     /// messages. `mark` is the name under which the claim is recorded. Of several simultaneous claims, one wins. A
     /// claim lasts until [`Bus::disown`]. For a store that ends with its process, it lasts as long as this bus is

@@ -123,6 +123,7 @@ macro_rules! bus_foreign_conformance {
             a_foreign_dead_letter_is_kept_byte_for_byte_and_replayed
             a_note_reaches_whoever_listens_there
             a_world_belongs_to_one_store
+            an_inbox_with_only_a_route_is_created_by_its_consumer_and_not_by_a_sender
         }
     };
 }
@@ -858,6 +859,31 @@ pub async fn a_forgotten_inbox_stays_where_it_is(stage: &BusUnderTest) {
     stage.declare().await;
     let mut subscription = stage.consume(&["ross"], 10).await;
     assert_eq!(ids_of(&take(&mut *subscription, 2).await), stage.ids(0..2));
+}
+
+/// The inbox of a bot that has left must not come back because somebody still sends to it.
+pub async fn an_inbox_with_only_a_route_is_created_by_its_consumer_and_not_by_a_sender(
+    stage: &BusUnderTest,
+) {
+    let mut others = stage.topology();
+    let of_ross = Topology {
+        inboxes: vec![others.inboxes.remove(0)],
+        ..stage.topology()
+    };
+    stage.bus.declare(&others).await.expect("it is declared");
+    stage.bus.add_routes(&of_ross).await.expect("it is added");
+
+    let batch = [stage.outgoing("ross", 0), stage.outgoing("rachel", 1)];
+    let sent = within("publishing", stage.bus.publish(&batch)).await;
+    assert!(sent[0].is_err() && sent[1].is_ok(), "{sent:?}");
+    assert!(!stage.status("ross").await.exists);
+
+    let mut subscription = stage.consume(&["ross"], 10).await;
+    eventually("the inbox accepts a message", async || {
+        stage.bus.publish(&batch[..1]).await[0].is_ok()
+    })
+    .await;
+    assert_eq!(ids_of(&take(&mut *subscription, 1).await), stage.ids(0..1));
 }
 
 /// Subscribing to an undeclared inbox is a mistake that retrying can't fix.

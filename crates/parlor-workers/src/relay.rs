@@ -13,7 +13,7 @@ use crate::step::StepRunner;
 use crate::step::spans::about;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::InboxKind;
-use parlor_model::{Envelope, OutboxRow, Slug, World};
+use parlor_model::{Envelope, Origin, OutboxRow, Slug, World};
 use parlor_ports::bus::{Bus, OutgoingEnvelope};
 use parlor_ports::store::AbandonedFilter;
 use parlor_ports::trace::{self, Span, SpanKind, Tracer};
@@ -305,6 +305,10 @@ impl RelayState {
                 Err(error) if !error.is_retryable() && self.is_for_nobody(&outgoing.envelope) => {
                     sent.push(outgoing.envelope.id);
                 }
+                // A bot is in the cast a moment before its inbox exists, and a moment after it was deleted.
+                Err(error) if !error.is_retryable() && self.is_for_bot(&outgoing.envelope) => {
+                    tracing::debug!(inbox = %outgoing.inbox, %error, "not sent yet; it waits in the outbox");
+                }
                 Err(error) => tracing::warn!(
                     event = %outgoing.envelope.id,
                     conversation = %outgoing.envelope.conversation,
@@ -412,6 +416,14 @@ impl RelayState {
     fn is_for_nobody(&self, envelope: &Envelope) -> bool {
         let world = self.runner.worlds().get(&envelope.world);
         world.is_some_and(|world| world.may_have_left(&envelope.recipient))
+    }
+
+    fn is_for_bot(&self, envelope: &Envelope) -> bool {
+        let world = self.runner.worlds().get(&envelope.world);
+        world.is_some_and(|world| {
+            let recipient = world.character(&envelope.recipient);
+            recipient.is_some_and(|who| who.origin == Origin::Registered)
+        })
     }
 
     fn count(&self, results: &[PortResult<()>]) {

@@ -95,7 +95,7 @@ impl AmqpSubscription {
         }
         let mut begun = self.attempt(&core, &connection).await;
         if matches!(&begun, Err(error) if fault::code(error) == Some(NOT_FOUND)) {
-            core.redeclare(&connection).await?;
+            core.redeclare(&connection, &self.options.inboxes).await?;
             begun = self.attempt(&core, &connection).await;
         }
         let (consuming, channel) = begun.map_err(|error| {

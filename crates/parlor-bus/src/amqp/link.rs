@@ -10,7 +10,6 @@ use futures::StreamExt;
 use lapin::uri::AMQPUri;
 use lapin::{Connection, ConnectionProperties, Event};
 use parking_lot::Mutex;
-use parlor_model::world::Topology;
 use parlor_model::{Clock, Dice, Roll};
 use parlor_ports::bus::Ownership;
 use parlor_ports::store::StoreIdentity;
@@ -209,7 +208,7 @@ impl AmqpState {
             let attempt = async {
                 let connection = self.connect().await?;
                 self.claim_again(&connection).await?;
-                self.redeclare(&connection).await?;
+                self.redeclare(&connection, &[]).await?;
                 Ok::<_, PortError>(connection)
             };
             match attempt.await {
@@ -229,9 +228,13 @@ impl AmqpState {
     }
 
     /// Redeclares all remembered topologies. One that the broker refuses is skipped: its users get the error and the
-    /// others continue.
-    pub(super) async fn redeclare(&self, connection: &AmqpConnection) -> PortResult<()> {
-        let all: Vec<Topology> = self.topologies.lock().all.clone();
+    /// others continue. A transient inbox is included only if it is among those that the caller has `consumed`.
+    pub(super) async fn redeclare(
+        &self,
+        connection: &AmqpConnection,
+        consumed: &[String],
+    ) -> PortResult<()> {
+        let all = self.topologies.lock().to_redeclare(consumed);
         for topology in &all {
             match topology::declare(connection, topology).await {
                 Err(error) if error.is_retryable() => return Err(error),

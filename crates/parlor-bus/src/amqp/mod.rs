@@ -4,7 +4,7 @@
 //! everything and restarts every subscription. The client library's own recovery is off.
 //!
 //! - Publishing: persistent messages through the world's exchange, with confirms. They are `mandatory`, so a missing
-//!   queue is noticed and recreated.
+//!   queue is noticed and recreated, unless it comes and goes with its consumer ([`Bus::add_routes`]).
 //! - Consuming: one channel per subscription, except that small subscriptions share channels (`shared`). A
 //!   subscription's inboxes split its prefetch, because quorum queues have no channel-wide limit. A contiguous run
 //!   of deliveries is acknowledged in one frame. A [`parlor_ports::bus::DeliveryToken`]'s epoch identifies the
@@ -107,6 +107,11 @@ impl Bus for AmqpBus {
         let connection = self.core.connection().await?;
         topology::declare(&connection, topology).await?;
         self.core.topologies.lock().remember(topology);
+        Ok(())
+    }
+
+    async fn add_routes(&self, topology: &Topology) -> PortResult<()> {
+        self.core.topologies.lock().remember_transient(topology);
         Ok(())
     }
 

@@ -4,7 +4,7 @@ use super::connection::{AmqpConnection, Publisher};
 use super::link::AmqpState;
 use super::topology::QueueRoute;
 use super::wire::{self, AmqpMessage};
-use crate::texts::undeclared;
+use crate::texts::{absent, undeclared};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use lapin::PublisherConfirm;
@@ -68,16 +68,20 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         key: route.key.clone(),
         message: wire::encode(&batch[*at].envelope),
     };
+    let is_transient = |at: usize| core.topologies.lock().is_transient(&batch[at].inbox);
     let outcomes = match core.connection().await {
         Ok(connection) => {
             let outgoing = routes.iter().map(encode).collect();
-            send_or_redeclare(core, &connection, outgoing).await
+            let may_redeclare = |sent: usize| !is_transient(routes[sent].0);
+            send_or_redeclare(core, &connection, outgoing, may_redeclare).await
         }
         Err(error) => vec![PublishResult::Failed(error); routes.len()],
     };
+
     for ((at, _), sent) in routes.into_iter().zip(outcomes) {
         results[at] = match sent {
             PublishResult::Confirmed => Ok(()),
+            PublishResult::Unroutable if is_transient(at) => Err(absent(&batch[at].inbox)),
             PublishResult::Unroutable => Err(unroutable(&batch[at].inbox)),
             PublishResult::Failed(error) => Err(error),
         };
@@ -85,27 +89,30 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
     results
 }
 
-/// Sends the messages. Unroutable ones are retried once, after redeclaring the topology.
+/// Sends the messages. An unroutable one is retried once, after redeclaring the topology, if `may_redeclare` returns
+/// true for its index.
 pub(super) async fn send_or_redeclare(
     core: &AmqpState,
     connection: &Arc<AmqpConnection>,
     all: Vec<OutgoingMessage>,
+    may_redeclare: impl Fn(usize) -> bool,
 ) -> Vec<PublishResult> {
     let mut outcomes = send(connection, &all).await;
     let (lost, left): (Vec<usize>, Vec<OutgoingMessage>) = all
         .into_iter()
         .enumerate()
-        .filter(|(at, _)| outcomes[*at] == PublishResult::Unroutable)
+        .filter(|(at, _)| outcomes[*at] == PublishResult::Unroutable && may_redeclare(*at))
         .unzip();
     if lost.is_empty() {
         return outcomes;
     }
+
     tracing::warn!(
         bus = "amqp",
         messages = lost.len(),
         "queues are missing: declaring again"
     );
-    let again = match core.redeclare(connection).await {
+    let again = match core.redeclare(connection, &[]).await {
         Ok(()) => send(connection, &left).await,
         Err(error) => vec![PublishResult::Failed(error); lost.len()],
     };

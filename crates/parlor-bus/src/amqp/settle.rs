@@ -219,7 +219,9 @@ impl AmqpSettler {
     async fn publish_dead_letters(&self, rejected: Vec<RejectedDelivery>) -> PortResult<()> {
         let (tokens, outgoing): (Vec<_>, Vec<_>) = rejected.into_iter().unzip();
         let outcomes = match self.core.connection().await {
-            Ok(connection) => publish::send_or_redeclare(&self.core, &connection, outgoing).await,
+            Ok(connection) => {
+                publish::send_or_redeclare(&self.core, &connection, outgoing, |_| true).await
+            }
             Err(error) => vec![PublishResult::Failed(error); tokens.len()],
         };
         let mut outcome = Ok(());

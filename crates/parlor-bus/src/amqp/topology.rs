@@ -35,8 +35,10 @@ pub(super) struct QueueRoute {
 /// All topologies that were declared through this bus.
 #[derive(Debug, Default)]
 pub(super) struct Topologies {
-    pub(super) all: Vec<Topology>,
+    all: Vec<Topology>,
     routes: HashMap<String, Arc<QueueRoute>>,
+    /// The inboxes that come and go with their consumers. Another process may have deleted one on purpose.
+    transient: HashSet<String>,
 }
 
 impl Topologies {
@@ -73,7 +75,33 @@ impl Topologies {
         self.routes = routes(&self.all);
     }
 
+    pub(super) fn remember_transient(&mut self, topology: &Topology) {
+        let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());
+        self.transient.extend(inboxes);
+        self.remember(topology);
+    }
+
+    pub(super) fn is_transient(&self, inbox: &str) -> bool {
+        self.transient.contains(inbox)
+    }
+
+    /// The topologies to declare again when something is missing. Of the transient inboxes, they contain only those
+    /// in `consumed`.
+    pub(super) fn to_redeclare(&self, consumed: &[String]) -> Vec<Topology> {
+        let consumed: HashSet<&String> = consumed.iter().collect();
+        let mut all = self.all.clone();
+        for topology in &mut all {
+            topology.inboxes.retain(|binding| {
+                !self.is_transient(&binding.inbox) || consumed.contains(&binding.inbox)
+            });
+        }
+        all
+    }
+
     pub(super) fn forget(&mut self, world: &Slug, inboxes: &[String]) {
+        for inbox in inboxes {
+            self.transient.remove(inbox);
+        }
         let gone: HashSet<&String> = inboxes.iter().collect();
         for topology in self.all.iter_mut().filter(|t| t.world == *world) {
             topology.inboxes.retain(|b| !gone.contains(&b.inbox));
@@ -313,6 +341,21 @@ mod tests {
         assert_eq!(way(ExchangeKind::Direct, &same, "q-Ross"), by_name);
         let pattern = [("q-Ross", "Ross"), ("q-Joey", "#")];
         assert_eq!(way(ExchangeKind::Topic, &pattern, "q-Ross"), by_name);
+    }
+
+    #[test]
+    fn a_transient_inbox_is_redeclared_only_for_its_consumer() {
+        let mut all = Topologies::default();
+        all.remember(&topology(ExchangeKind::Direct, &[("q-Ross", "Ross")]));
+        let bots = [("bot-a", "a"), ("bot-b", "b")];
+        all.remember_transient(&topology(ExchangeKind::Direct, &bots));
+        let redeclared = |consumed: &[String]| -> Vec<String> {
+            let inboxes = all.to_redeclare(consumed).remove(0).inboxes;
+            inboxes.into_iter().map(|binding| binding.inbox).collect()
+        };
+
+        assert_eq!(redeclared(&[]), ["q-Ross"]);
+        assert_eq!(redeclared(&["bot-b".to_owned()]), ["q-Ross", "bot-b"]);
     }
 
     #[test]

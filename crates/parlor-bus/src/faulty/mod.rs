@@ -128,6 +128,10 @@ impl Bus for FaultyBus {
         self.inner.declare(topology).await
     }
 
+    async fn add_routes(&self, topology: &Topology) -> PortResult<()> {
+        self.inner.add_routes(topology).await
+    }
+
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         self.inner.claim(mark, store).await
     }

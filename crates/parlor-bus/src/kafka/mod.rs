@@ -84,6 +84,11 @@ impl Bus for KafkaBus {
         topics::declare(&self.core, topology).await
     }
 
+    async fn add_routes(&self, topology: &Topology) -> PortResult<()> {
+        self.core.topics.lock().remember_transient(topology);
+        Ok(())
+    }
+
     async fn claim(&self, mark: &str, store: &StoreIdentity) -> PortResult<Ownership> {
         owner::claim(&self.core, mark, store).await
     }

@@ -4,7 +4,7 @@ use super::config::PartitionKey;
 use super::core::{KafkaState, Watcher};
 use super::wire::{self, KafkaRecord};
 use super::{fault, topics};
-use crate::texts::undeclared;
+use crate::texts::{absent, undeclared};
 use parlor_model::Envelope;
 use parlor_ports::bus::OutgoingEnvelope;
 use parlor_ports::{PortError, PortResult};
@@ -80,6 +80,9 @@ pub(super) async fn send(
             use RDKafkaErrorCode as Code;
             let code = error.rdkafka_error_code();
             if let Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) = code {
+                if core.topics.lock().is_transient(topic) {
+                    return absent(topic);
+                }
                 missing.insert(topic);
                 return PortError::retryable(&format!("topic '{topic}'"), "it is missing");
             }

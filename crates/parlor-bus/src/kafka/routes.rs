@@ -22,6 +22,8 @@ pub(super) struct TopicRoute {
 pub(super) struct Topics {
     routes: HashMap<String, TopicRoute>,
     worlds: BTreeMap<Slug, Topology>,
+    /// The inboxes that come and go with their consumers. Another process may have deleted one on purpose.
+    transient: HashSet<String>,
 }
 
 impl Topics {
@@ -52,8 +54,19 @@ impl Topics {
         }
     }
 
+    pub(super) fn remember_transient(&mut self, topology: &Topology) {
+        let inboxes = topology.inboxes.iter().map(|binding| binding.inbox.clone());
+        self.transient.extend(inboxes);
+        self.remember(topology);
+    }
+
+    pub(super) fn is_transient(&self, inbox: &str) -> bool {
+        self.transient.contains(inbox)
+    }
+
     pub(super) fn forget(&mut self, world: &Slug, inboxes: &[String]) {
         for inbox in inboxes {
+            self.transient.remove(inbox);
             self.routes.remove(inbox);
         }
         let gone: HashSet<&String> = inboxes.iter().collect();
@@ -66,9 +79,21 @@ impl Topics {
         self.routes.get(inbox)
     }
 
-    /// The topology of the world that an inbox belongs to.
-    pub(super) fn topology_of(&self, inbox: &str) -> Option<&Topology> {
-        self.worlds.get(&self.route(inbox)?.world)
+    /// The topology of the world that an inbox belongs to, without its transient inboxes.
+    pub(super) fn topology_of(&self, inbox: &str) -> Option<Topology> {
+        let topology = self.worlds.get(&self.route(inbox)?.world)?;
+        Some(self.to_redeclare(topology, None))
+    }
+
+    /// A copy of `topology` that contains a transient inbox only if `group` consumes it here.
+    fn to_redeclare(&self, topology: &Topology, group: Option<&str>) -> Topology {
+        let mut topology = topology.clone();
+        topology.inboxes.retain(|binding| {
+            let route = self.route(&binding.inbox);
+            let consumer = route.and_then(|route| route.group.as_deref());
+            !self.is_transient(&binding.inbox) || (group.is_some() && consumer == group)
+        });
+        topology
     }
 
     /// Records which group consumes these inboxes.
@@ -84,14 +109,16 @@ impl Topics {
         Ok(())
     }
 
-    /// The topologies of the worlds in which this group consumes an inbox.
+    /// The topologies of the worlds in which this group consumes an inbox, without the transient inboxes of others.
     pub(super) fn consumed(&self, group: &str) -> Vec<Topology> {
         let ours = |world: &Slug| {
             let mut routes = self.routes.values();
             routes.any(|r| r.world == *world && r.group.as_deref() == Some(group))
         };
         let worlds = self.worlds.iter().filter(|(world, _)| ours(world));
-        worlds.map(|(_, topology)| topology.clone()).collect()
+        worlds
+            .map(|(_, topology)| self.to_redeclare(topology, Some(group)))
+            .collect()
     }
 
     /// The group that consumes an inbox: ours, or else the one that other processes use by convention.

@@ -160,7 +160,7 @@ pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) 
 
 /// Recreates the missing topics of an inbox's world, in case they were deleted.
 pub(super) async fn declare_again(core: &KafkaState, inbox: &str) -> PortResult<()> {
-    let topology = core.topics.lock().topology_of(inbox).cloned();
+    let topology = core.topics.lock().topology_of(inbox);
     match topology {
         Some(topology) => declare(core, &topology).await,
         None => Err(undeclared(inbox)),

@@ -1,10 +1,11 @@
 //! Adds the catalogue's characters to the casts of their worlds, at startup and while the server runs.
 
+use crate::process::inboxes;
 use anyhow::Context;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::card::Card;
-use parlor_model::world::{InboxKind, Topology};
+use parlor_model::world::InboxKind;
 use parlor_model::{Character, Clock, ConversationStatus, Origin, Slug, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
@@ -273,10 +274,21 @@ impl CatalogueFollower {
 
     async fn apply(&self, world: Arc<World>) -> anyhow::Result<()> {
         let before = self.runner.worlds().get(&world.name);
-        let (new, gone) = difference(before.as_deref(), &world);
-        self.bus.declare(&new).await?;
+        let gone = match &before {
+            Some(before) => {
+                let newcomers = missing_from(before, &world);
+                inboxes::declare_newcomers(&*self.bus, &world, &newcomers).await?;
+                unused_inboxes(before, &world)
+            }
+            None => {
+                inboxes::declare_world(&*self.bus, &world).await?;
+                Vec::new()
+            }
+        };
+
         self.runner.recast((self.recast)(world.clone())?);
         tracing::info!(world.name = %world.name, cast = world.cast.len(), "the cast has changed");
+
         let left = before.iter().flat_map(|before| &before.cast);
         let stays = |who: &Character| {
             let now = world.character(&who.slug);
@@ -309,7 +321,7 @@ pub(super) async fn declare(
     world: &mut Arc<World>,
     file: &Arc<World>,
 ) -> anyhow::Result<()> {
-    match bus.declare(&world.topology()).await {
+    match inboxes::declare_world(bus, world).await {
         Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
             tracing::warn!(world.name = %file.name, %error,
                 "the catalogue's characters are left out of the cast: remove those that the bus refuses from the catalogue");
@@ -348,35 +360,30 @@ pub async fn close_conversations_of(
     }
 }
 
-/// The parts of a world's topology that are new since `before`, and the inboxes that are no longer in it.
+/// The characters of `world` that `other` lacks, or has with a different inbox.
 ///
-/// Only characters that joined or left are examined: a cast may have a million bots.
-fn difference(before: Option<&World>, now: &World) -> (Topology, Vec<String>) {
-    let Some(before) = before else {
-        return (now.topology(), Vec::new());
+/// Unchanged characters are recognized by their address in memory, because a cast may have a million bots.
+fn missing_from(other: &World, world: &World) -> Vec<Arc<Character>> {
+    let is_missing = |character: &&Arc<Character>| {
+        other.character(&character.slug).is_none_or(|same| {
+            !Arc::ptr_eq(same, character) && other.inbox_of(same) != world.inbox_of(character)
+        })
     };
-    let others = |one: &World, other: &World| {
-        let is_other = |character: &&Arc<Character>| {
-            let same = other.character(&character.slug);
-            same.is_none_or(|same| {
-                !Arc::ptr_eq(same, character) && other.inbox_of(same) != one.inbox_of(character)
-            })
-        };
-        let those: Vec<_> = one.cast.iter().filter(is_other).cloned().collect();
-        one.topology_of_all(&those)
-    };
-    let new = others(now, before);
-    let gone = others(before, now).inboxes.into_iter();
-    let gone = gone.map(|binding| binding.inbox);
-    let answers = now.routing.answers.as_ref();
-    let gone = gone.filter(|inbox| Some(inbox) != answers);
+    world.cast.iter().filter(is_missing).cloned().collect()
+}
+
+/// The inboxes that a world had `before` and no longer needs `now`.
+fn unused_inboxes(before: &World, now: &World) -> Vec<String> {
+    let of_departed = inboxes::topology_of(before, &missing_from(now, before)).inboxes;
+    let gone = of_departed.into_iter().map(|binding| binding.inbox);
     if now.routing.inbox == InboxKind::Character {
-        return (new, gone.collect());
+        return gone.collect();
     }
+
     // A character that stays may share the inbox.
     let kept = now.topology().inboxes.into_iter();
     let kept: HashSet<_> = kept.map(|binding| binding.inbox).collect();
-    (new, gone.filter(|inbox| !kept.contains(inbox)).collect())
+    gone.filter(|inbox| !kept.contains(inbox)).collect()
 }
 
 #[async_trait]

@@ -9,6 +9,7 @@ pub mod connector;
 pub mod faults;
 pub mod gateway;
 pub mod gauges;
+mod inboxes;
 pub mod lifecycle;
 pub mod model_slot;
 pub mod models;

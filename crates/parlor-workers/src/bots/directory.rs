@@ -1,6 +1,7 @@
-//! The directory role: removes bots whose lease has expired, and closes conversations that have gone silent. One per
-//! world is enough; several do no harm.
+//! The directory role: removes bots whose lease has expired, deletes inboxes that departed bots left behind, and closes
+//! conversations that have gone silent. One per world is enough; several do no harm.
 
+use super::departures::Departures;
 use super::pages::{CONVERSATIONS_AT_ONCE, ConversationPages};
 use crate::lease::LeaseTerm;
 use crate::step::StepRunner;
@@ -25,6 +26,8 @@ const LOOKS_PER_SILENCE_CHECK: u32 = 5;
 /// Maximum age of a closed conversation whose leftover inbox is still looked for. Older inboxes are left to the
 /// broker.
 const CLOSED_AGE_MAX: TimeDelta = TimeDelta::minutes(10);
+/// How long after a bot has left its inbox is deleted a second time.
+const STRAY_AFTER: TimeDelta = TimeDelta::seconds(10);
 
 pub struct DirectoryRole {
     world: Slug,
@@ -34,6 +37,7 @@ pub struct DirectoryRole {
     paused_at: DateTime<Utc>,
     /// By world, the bots that are out of the directory while their inboxes or conversations may remain.
     swept: BTreeMap<Slug, Vec<Slug>>,
+    departures: Departures,
 }
 
 impl DirectoryRole {
@@ -46,6 +50,7 @@ impl DirectoryRole {
             bus,
             paused_at,
             swept: BTreeMap::new(),
+            departures: Departures::default(),
         }
     }
 
@@ -74,6 +79,7 @@ impl DirectoryRole {
         let store = runner.store();
         let now = runner.clock().now();
         let expired_before = super::expired_before(&runner, now);
+
         let sweeping = runner.sweeping.lock().await;
         self.forget_returned().await?;
         let mut gone: BTreeMap<Slug, Vec<Slug>> = BTreeMap::new();
@@ -92,6 +98,7 @@ impl DirectoryRole {
             }
         }
         drop(sweeping);
+
         for (name, messages) in store.count_lost(expired_before).await? {
             metrics::counter!(metric::MESSAGES_LOST).increment(messages);
             tracing::warn!(world.name = %name, messages, "messages were lost with the process that held them");
@@ -99,6 +106,29 @@ impl DirectoryRole {
         if for_silence {
             self.end_silent(now).await?;
         }
+        self.remove_stray_inboxes(now).await
+    }
+
+    /// Deletes the inboxes of departed bots once more, when every process has had time to notice that they left.
+    async fn remove_stray_inboxes(&mut self, now: DateTime<Utc>) -> PortResult<()> {
+        let world = self.runner.worlds().get(&self.world);
+        let Some(world) = world.filter(|_| self.bus.capabilities().shared) else {
+            return Ok(());
+        };
+        self.departures.observe(&world, now);
+        let due = self.departures.older_than(STRAY_AFTER, now);
+        if due.is_empty() {
+            return Ok(());
+        }
+
+        // The cast may be out of date, and it leaves out bots whose lease has lapsed but can still be renewed.
+        let mut departed = due.clone();
+        retain_unlisted(&mut departed, &self.world, &**self.runner.store()).await?;
+        if !departed.is_empty() {
+            let inboxes = world.inboxes_of_bots(&departed);
+            self.bus.remove(&self.world, &inboxes).await?;
+        }
+        self.departures.forget(&due);
         Ok(())
     }
 
@@ -106,21 +136,7 @@ impl DirectoryRole {
     async fn forget_returned(&mut self) -> PortResult<()> {
         let store = self.runner.store();
         for (world, swept) in &mut self.swept {
-            let mut after = None;
-            loop {
-                let page = store.bots(
-                    world,
-                    DateTime::UNIX_EPOCH,
-                    after.as_ref(),
-                    BOTS_AT_ONCE_MAX,
-                );
-                let listed: BTreeSet<_> = page.await?.into_iter().map(|bot| bot.name).collect();
-                swept.retain(|name| !listed.contains(name));
-                after = listed.last().cloned();
-                if after.is_none() {
-                    break;
-                }
-            }
+            retain_unlisted(swept, world, &**store).await?;
         }
         Ok(())
     }
@@ -164,6 +180,25 @@ impl DirectoryRole {
         }
         metrics::counter!(metric::CONVERSATIONS_GONE_SILENT).increment(silent.len() as u64);
         Ok(())
+    }
+}
+
+/// Removes from `bots` the names that are in the world's directory, whether or not their lease has expired.
+async fn retain_unlisted(bots: &mut Vec<Slug>, world: &Slug, store: &dyn Store) -> PortResult<()> {
+    let mut after = None;
+    loop {
+        let page = store.bots(
+            world,
+            DateTime::UNIX_EPOCH,
+            after.as_ref(),
+            BOTS_AT_ONCE_MAX,
+        );
+        let listed: BTreeSet<_> = page.await?.into_iter().map(|bot| bot.name).collect();
+        bots.retain(|name| !listed.contains(name));
+        after = listed.last().cloned();
+        if after.is_none() {
+            return Ok(());
+        }
     }
 }
 

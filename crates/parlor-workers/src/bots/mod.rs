@@ -4,6 +4,7 @@
 
 pub mod api;
 pub(crate) mod consumer_groups;
+mod departures;
 pub mod directory;
 pub(crate) mod feeds;
 mod membership;
