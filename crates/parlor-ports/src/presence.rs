@@ -7,6 +7,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
 use parlor_model::Slug;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::time::Duration;
 use uuid::Uuid;
 
@@ -27,6 +28,12 @@ pub struct RoleReport {
     /// `gateway`, `character`, `relay`, `jobs`, or `all` in one process.
     pub role: String,
     pub worlds: Vec<Slug>,
+    /// The absolute paths of the files that its worlds were read from. Bundled worlds have none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub world_files: BTreeMap<Slug, String>,
+    /// By world, the names of the language models that it calls. Reported only by roles that run apart.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub models: BTreeMap<Slug, String>,
     /// The characters that it acts for; if empty, an acting role covers the whole cast.
     pub names: Vec<Slug>,
     /// Its process id; `None` before it has started.

@@ -6,7 +6,7 @@ use anyhow::{Context, bail};
 use parlor_console::output::unreadable;
 use parlor_model::spelling::suggest;
 use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary};
-use parlor_model::{World, encoding};
+use parlor_model::{Slug, World, encoding};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -132,6 +132,19 @@ pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
 /// True where this name stands for a world that comes with the program, not for a file.
 pub(crate) fn is_bundled(name: &str) -> bool {
     !Path::new(name).is_file()
+}
+
+/// The absolute path of each of these worlds that was read from a file. `names` are those given to [`load_all`].
+pub(crate) fn paths(worlds: &[Arc<World>], names: &[String]) -> BTreeMap<Slug, String> {
+    let from_files = worlds
+        .iter()
+        .zip(names)
+        .filter(|(_, name)| !is_bundled(name));
+    let paths = from_files.map(|(world, name)| {
+        let path = std::path::absolute(name).unwrap_or_else(|_| name.into());
+        (world.name.clone(), path.display().to_string())
+    });
+    paths.collect()
 }
 
 /// The slugs of the first characters of a world, for a message about one that is not there.

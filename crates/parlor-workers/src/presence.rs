@@ -2,6 +2,7 @@
 //! heartbeat is also how the process knows that it is in touch with the store ([`crate::lease`]).
 
 use crate::step::StepRunner;
+use parlor_model::World;
 use parlor_ports::presence::{BEAT_EVERY, RoleReport};
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,8 +15,16 @@ const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
 
 /// Reports under the process's `id` until cancelled; the figures of `report` are filled in at each heartbeat. An
 /// unavailable store does not stop it; the process just goes unreported for a while.
-pub async fn run(runner: Arc<StepRunner>, id: Uuid, report: RoleReport, cancel: CancellationToken) {
-    let reporting = keep_reporting(&runner, id, report);
+///
+/// `models_of` returns the names of the language models that this process calls for a world.
+pub async fn run(
+    runner: Arc<StepRunner>,
+    id: Uuid,
+    report: RoleReport,
+    models_of: impl Fn(&World) -> Option<String>,
+    cancel: CancellationToken,
+) {
+    let reporting = keep_reporting(&runner, id, report, models_of);
     cancel.run_until_cancelled(reporting).await;
     let leave = runner.store().leave(id);
     if let Ok(Err(error)) = tokio::time::timeout(LEAVE_WAIT_MAX, leave).await {
@@ -23,14 +32,34 @@ pub async fn run(runner: Arc<StepRunner>, id: Uuid, report: RoleReport, cancel: 
     }
 }
 
-async fn keep_reporting(runner: &StepRunner, id: Uuid, mut report: RoleReport) {
+async fn keep_reporting(
+    runner: &StepRunner,
+    id: Uuid,
+    mut report: RoleReport,
+    models_of: impl Fn(&World) -> Option<String>,
+) {
     let mut beat = tokio::time::interval(BEAT_EVERY);
     beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut was_recorded = true;
+    let mut described = None;
     loop {
         beat.tick().await;
+
+        // Finding the models takes a pass over each cast, so it is repeated only after a change.
+        let worlds = runner.worlds().all();
+        if described
+            .as_ref()
+            .is_none_or(|known| !Arc::ptr_eq(known, &worlds))
+        {
+            let models = worlds
+                .iter()
+                .filter_map(|world| Some((world.name.clone(), models_of(world)?)));
+            report.models = models.collect();
+            described = Some(worlds);
+        }
         report.worlds = runner.worlds().names();
         (report.inboxes, report.stored) = runner.traffic.sample();
+
         let recorded = runner
             .store()
             .heartbeat(id, &report, runner.clock().now())

@@ -35,6 +35,8 @@ pub(crate) fn role(role: &str) -> RoleReport {
     RoleReport {
         role: role.to_owned(),
         worlds: vec![slug("friends")],
+        world_files: Default::default(),
+        models: Default::default(),
         names: vec![slug("rachel")],
         pid: Some(4711),
         host: "stage-2".to_owned(),

@@ -3,9 +3,12 @@
 use crate::ids::random_id;
 use crate::process::gauges;
 use crate::process::lifecycle::Lifecycle;
+use crate::process::models;
 use crate::process::open_files;
 use crate::process::presence::{self, RoleScope};
 use crate::process::wiring::ServerParts;
+use parlor_model::World;
+use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::presence::RoleReport;
 use parlor_workers::indexer;
 use parlor_workers::retention::RetentionRole;
@@ -40,9 +43,11 @@ impl Server {
     ) {
         open_files::raise_limit();
         gauges::expose_info(role);
+
         let worlds = &self.parts.worlds;
         let report = RoleReport {
             pid: Some(std::process::id()),
+            world_files: self.parts.world_files.clone(),
             deliveries,
             is_public: self.is_public(),
             ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
@@ -52,8 +57,11 @@ impl Server {
         if self.parts.store.is_shared() {
             runner.contact.joined(self.parts.clock.now());
         }
-        let reporting = parlor_workers::presence::run(runner, id, report, self.shutdown());
+        let models_of = self.models_to_report();
+        let reporting =
+            parlor_workers::presence::run(runner, id, report, models_of, self.shutdown());
         self.lifecycle.helper(reporting);
+
         if let Some(relay) = self.parts.relay.take() {
             self.lifecycle.helper(relay.run(self.shutdown()));
         }
@@ -64,6 +72,17 @@ impl Server {
         self.lifecycle.helper(embedding);
         if let Some(follower) = self.parts.follower.clone() {
             self.lifecycle.helper(follower.run(self.shutdown()));
+        }
+    }
+
+    /// Names the models that this process calls for a world, so that a gateway with other settings can show them. A
+    /// process with all roles reports none: it is its own gateway, and its model can change between two reports.
+    fn models_to_report(&self) -> impl Fn(&World) -> Option<String> + use<> {
+        let runs_apart = matches!(self.parts.model_follower, Err(ConnectObstacle::RolesApart));
+        let configured = runs_apart.then(|| self.parts.models.current());
+        move |world| {
+            let configured = configured.as_ref()?;
+            models::of_world(world, &configured.config.settings, &configured.keys)
         }
     }
 

@@ -29,7 +29,7 @@ use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::talk::hub::ConnectionCounter;
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldRuntime};
 use prometheus_client::registry::Registry;
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
@@ -47,6 +47,8 @@ pub struct ServerParts {
     pub connections: ConnectionCounter,
     pub settings: Settings,
     pub worlds: Vec<Arc<World>>,
+    /// The absolute paths of the worlds that were read from files.
+    pub world_files: BTreeMap<Slug, String>,
     pub seeds: Vec<u64>,
     pub clock: Arc<dyn Clock>,
     pub store: Arc<dyn Store>,
@@ -78,6 +80,7 @@ impl ServerParts {
             connections: self.connections.clone(),
             settings: self.settings.clone(),
             worlds: self.worlds.clone(),
+            world_files: self.world_files.clone(),
             seeds: self.seeds.clone(),
             clock: self.clock.clone(),
             store: self.store.clone(),
@@ -284,6 +287,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         connections: ConnectionCounter::default(),
         settings,
         worlds,
+        world_files: worlds::paths(&files, purpose.worlds),
         seeds,
         clock,
         store,

@@ -17,6 +17,8 @@ fn report(role: &str, began: i64) -> RoleReport {
     RoleReport {
         role: role.to_owned(),
         worlds: vec![slug("friends")],
+        world_files: [(slug("friends"), "/worlds/friends.toml".to_owned())].into(),
+        models: [(slug("friends"), "ollama:llama3.2".to_owned())].into(),
         names: vec![slug("ross")],
         pid: Some(42),
         host: "a 'host'".to_owned(),
