@@ -1,6 +1,9 @@
 //! What deployments do before and beside the roles: migrate, ask for readiness, keep passwords apart.
 
-use parlor_blackbox::{Scratch, Server, Setting, Signed, Socket, command, ended};
+use crate::openai::with_model_of;
+use parlor_blackbox::{Scratch, Server, Setting, Signed, Socket, command, ended, until};
+use parlor_dialect::llm::Provider;
+use parlor_dialect::testkit::FakeProvider;
 use serde_json::json;
 
 #[tokio::test]
@@ -174,4 +177,54 @@ async fn a_chat_ws_is_replaced_without_a_lost_session() {
     socket.say("After the update.").await.unwrap();
     let (some, ..) = told(&mut socket, 2).await;
     assert_eq!(some, [5, 6]);
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn the_gateway_shows_a_model_that_only_another_role_has() {
+    let scratch = Scratch::for_people_in_roles().await;
+    let provider = FakeProvider::start().await;
+    let spec = provider.spec(Provider::OpenAi, "gpt-test");
+    with_model_of(&scratch, &spec, "");
+    let cache = scratch.shared_cache();
+    let gateway = scratch.role("gateway", &[&cache, "--llm=none"]).await;
+    let api = gateway.api().await;
+    let path = format!("/api/worlds/{}", scratch.world.name);
+    let shown = async || api.get(&path).await.expect(200)["model"].clone();
+    assert!(shown().await.is_null());
+
+    let mut mind = scratch.role("mind", &[&cache]).await;
+    until("the model is shown", || async {
+        shown().await == "openai:gpt-test"
+    })
+    .await;
+
+    mind.terminate().await;
+    until("no model is shown", || async { shown().await.is_null() }).await;
+}
+
+#[tokio::test]
+async fn advice_about_loopback_is_given_in_a_container_and_nowhere_else() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    // The port is taken, but nothing accepts connections there.
+    let silent = tokio::net::TcpSocket::new_v4().unwrap();
+    silent.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let address = silent.local_addr().unwrap();
+
+    for container in ["oci", ""] {
+        let mut doctor = command(&scratch.dir());
+        doctor.env("container", container).args([
+            "doctor",
+            &format!("--url=http://{address}"),
+            &format!("--llm=openai:any@http://{address}/v1"),
+            &format!("--store=postgres://parlor@{address}/parlor"),
+        ]);
+        let report = ended(doctor).await.out;
+
+        for check in ["FAIL llm", "FAIL store"] {
+            let line = report.lines().find(|line| line.starts_with(check));
+            let has_advice = line.expect(&report).contains("host.docker.internal");
+            assert_eq!(has_advice, !container.is_empty(), "{report}");
+        }
+    }
 }

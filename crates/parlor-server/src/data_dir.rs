@@ -1,7 +1,7 @@
 //! The data directory, which with all its contents is private to the server.
 
 use anyhow::Context;
-use parlor_model::private;
+use parlor_model::{container, private};
 use std::fs::{self, Metadata, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
@@ -31,10 +31,14 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
     let mode = known.mode() & 0o7777;
     let is_volume = mode & VOLUME == VOLUME && known.uid() != rustix::process::geteuid().as_raw();
     if mode & OTHERS != 0 && !is_volume {
-        let remedy = if mode & SHARED == 0 {
-            format!("if it is for Parlor alone, run  chmod 700 '{name}'")
-        } else {
+        let remedy = if mode & SHARED != 0 {
             "choose one for Parlor alone with --data-dir".to_owned()
+        } else if container::is_inside() {
+            "on the host, run  chmod 700  on the directory that is mounted there, or for a volume  \
+             docker run --rm -v VOLUME:/data busybox chmod 700 /data"
+                .to_owned()
+        } else {
+            format!("if it is for Parlor alone, run  chmod 700 '{name}'")
         };
         tracing::warn!(
             "others may look into the data directory '{name}' (its permissions are {mode:o}), though not into the \

@@ -11,6 +11,7 @@ use std::io;
 
 use chrono::{DateTime, Utc};
 use genai::webc;
+use parlor_model::container;
 use reqwest::StatusCode;
 use reqwest::header::HeaderMap;
 use serde_json::Value;
@@ -159,7 +160,12 @@ impl ErrorContext<'_> {
         let failure = if error.is_timeout() && !error.is_connect() {
             self.error(ModelFault::Timeout, TOO_SLOW)
         } else {
-            let what = format!("can't be reached: {}", cause_of(error));
+            let mut what = format!("can't be reached: {}", cause_of(error));
+            if let Some(advice) =
+                container::loopback_advice(self.host).filter(|_| error.is_connect())
+            {
+                what = format!("{what}; {advice}");
+            }
             self.error(ModelFault::Unreachable, &what)
         };
         RequestFailure {

@@ -15,7 +15,7 @@ use parlor_dialect::llm::{
     ProviderKeys, SpecError,
 };
 use parlor_dialect::registry;
-use parlor_model::{Clock, World};
+use parlor_model::{Clock, World, container};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelStatus,
     ModelTrial, OwnLife, ProviderAccess, takes_model,
@@ -288,8 +288,15 @@ fn local_endpoints(
         ("llama.cpp", Provider::OpenAi, &addresses.llama_cpp),
     ];
     let wanted = programs.into_iter().filter(|(.., at)| *at != "none");
+    let wanted = wanted.flat_map(|(title, provider, address)| {
+        // Loopback is tried in a container too, because the container may share the host's network.
+        let on_host = container::on_the_host(address).filter(|_| container::is_inside());
+        let addresses = [address.clone()].into_iter().chain(on_host);
+        addresses.map(move |address| (title, provider, address))
+    });
+
     let endpoints = wanted.map(|(title, provider, address)| {
-        match NamedModel::new(provider.as_str(), ANY_MODEL, Some(address)) {
+        match NamedModel::new(provider.as_str(), ANY_MODEL, Some(&address)) {
             Ok(endpoint) => Ok((title, endpoint)),
             Err(_) => Err(ConnectError::Invalid(format!(
                 "setting 'llm_local': the address of {title} is invalid: write http://host:port, or none"

@@ -7,7 +7,7 @@ use parlor_bus::embedded::EmbeddedBus;
 #[cfg(feature = "kafka")]
 use parlor_bus::kafka::KafkaBus;
 use parlor_cache::{MemoryCache, RedisCache};
-use parlor_model::Clock;
+use parlor_model::{Clock, container};
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
@@ -51,7 +51,18 @@ pub(crate) async fn store_of_server(
         ..PostgresOptions::default()
     };
     let store = PostgresStore::connect(&settings.store, options, clock);
-    Ok(Arc::new(store.await?.with_faults(faults)))
+    let store = store
+        .await
+        .map_err(|error| with_advice(error, &settings.store))?;
+    Ok(Arc::new(store.with_faults(faults)))
+}
+
+/// Adds to the error of a failed connection that, in a container, a loopback address does not lead to the host.
+fn with_advice(error: PortError, url: &str) -> PortError {
+    match container::loopback_advice(url) {
+        Some(advice) if error.is_retryable() => PortError::retryable(&error.to_string(), advice),
+        _ => error,
+    }
 }
 
 /// Retries connecting for at most `time` while a server is not up yet.
@@ -119,14 +130,18 @@ pub async fn bus(
 pub async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
     match url {
         url if url.starts_with("amqp://") || url.starts_with("amqps://") => {
-            Ok(Arc::new(AmqpBus::connect(url, clock).await?))
+            let bus = AmqpBus::connect(url, clock).await;
+            Ok(Arc::new(bus.map_err(|error| with_advice(error, url))?))
         }
         #[cfg(not(feature = "kafka"))]
         url if url.starts_with("kafka://") => bail!(
             "this program was built without Kafka: turn on the feature 'kafka' of parlor-server"
         ),
         #[cfg(feature = "kafka")]
-        url if url.starts_with("kafka://") => Ok(Arc::new(KafkaBus::connect(url, clock).await?)),
+        url if url.starts_with("kafka://") => {
+            let bus = KafkaBus::connect(url, clock).await;
+            Ok(Arc::new(bus.map_err(|error| with_advice(error, url))?))
+        }
         other => bail!(
             "bus '{}' is not known: use embedded, amqp://user@host or kafka://host:9092",
             redact(other)
