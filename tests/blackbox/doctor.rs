@@ -93,6 +93,36 @@ impl Chat {
 }
 
 #[tokio::test]
+async fn without_a_world_the_doctor_examines_the_one_that_runs() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    let name = &scratch.world.name;
+    let mut server = scratch.up(&[]).await;
+    let url = format!("--url={}", server.address().await);
+    let unnamed = async || Report::of(scratch.parlor(&["doctor", "--json", &url]).await);
+
+    let report = unnamed().await;
+    assert_eq!(report.good("worlds"), format!("running: {name}"));
+    assert_eq!(
+        report.good("letters"),
+        format!("{name} has no dead letters")
+    );
+
+    let away = scratch.dir().join("away");
+    std::fs::rename(&scratch.world.source, &away).unwrap();
+    let report = unnamed().await;
+    assert!(report.good("worlds").contains("add --world FILE"));
+    assert!(
+        !report.ended.out.contains("friends"),
+        "{}",
+        report.ended.out
+    );
+
+    std::fs::rename(&away, &scratch.world.source).unwrap();
+    server.terminate().await;
+    assert!(unnamed().await.good("worlds").starts_with("none runs"));
+}
+
+#[tokio::test]
 #[ignore = "needs servers: make test"]
 async fn messages_are_not_consumed() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;

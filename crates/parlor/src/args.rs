@@ -239,9 +239,9 @@ pub(crate) enum DeadLetters {
 
 #[derive(Debug, Args)]
 pub(crate) struct DeadLetterArgs {
-    /// A world file, or the name of a bundled world
-    #[arg(long, default_value = "friends")]
-    pub(crate) world: String,
+    /// A world file, or the name of a bundled world [default: the world that runs, or else friends]
+    #[arg(long)]
+    pub(crate) world: Option<String>,
 }
 
 #[derive(Debug, Args)]

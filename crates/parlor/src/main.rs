@@ -5,6 +5,7 @@ mod cli;
 mod commands;
 mod help;
 mod known_world;
+mod running_worlds;
 mod short_id;
 mod spelling;
 
@@ -117,10 +118,9 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         }
         Command::Usage(args) => commands::usage::run(&config()?, args).await,
         Command::Watch(args) => {
-            // For the log, and to refuse broken settings.
-            config()?;
+            let wait = config()?.settings.wait.duration();
             let url = url_of(&args.server);
-            commands::watch::run(args, &url).await
+            commands::watch::run(args, &url, wait).await
         }
         Command::Webhook(command) => commands::webhook::run(&config()?, command).await,
         Command::World(command) => commands::world::run(&config()?, command).await,

@@ -134,7 +134,7 @@ pub struct Settings {
     pub talk_retention: Retention,
     /// The room that the store has, for telling when it will be full. Parlor can't see the disk of PostgreSQL.
     pub store_capacity_bytes: Option<u64>,
-    /// How long a server waits at its start for a broker or a database that is not there yet.
+    /// How long a server or `migrate` waits at its start for a broker or a database, and `watch` for a server.
     pub wait: Pace,
     /// Pause between lines; overrides the worlds' own.
     pub pace: Option<Pace>,

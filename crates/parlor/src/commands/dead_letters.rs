@@ -2,10 +2,13 @@
 
 use super::open_store;
 use crate::args::{DeadLetterSelection, DeadLetters};
+use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
+use anyhow::bail;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
-use parlor_model::{SystemClock, World};
+use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::bus::Bus;
+use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::process::resolve;
 use parlor_server::worlds;
@@ -17,8 +20,16 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
         DeadLetters::List { which, .. } => &which.world,
         DeadLetters::Replay(selection) | DeadLetters::Drop(selection) => &selection.which.world,
     };
-    let world = config.settings.bus_prefix.on_one(worlds::load(name)?);
-    let bus = open(config, &world).await?;
+    let named = name.as_deref().map(worlds::load).transpose()?;
+    let store = open_store(config).await?;
+    let world = match named {
+        Some(world) => world,
+        None => running_world(&*store).await?,
+    };
+    let world = config.settings.bus_prefix.on_one(world);
+    let bus = resolve::bus(&config.settings, &store, Arc::new(SystemClock)).await?;
+    bus.declare(&world.topology()).await?;
+
     let mut ended = ExitStatus::Success;
     match which {
         DeadLetters::List { json, limit, .. } => list(&*bus, &world, json, limit).await?,
@@ -63,11 +74,28 @@ fn exit_status(world: &World, done: u64, ids: &[String]) -> ExitStatus {
     ExitStatus::FoundProblems
 }
 
-async fn open(config: &Config, world: &World) -> anyhow::Result<Arc<dyn Bus>> {
-    let store = open_store(config).await?;
-    let bus = resolve::bus(&config.settings, &store, Arc::new(SystemClock)).await?;
-    bus.declare(&world.topology()).await?;
-    Ok(bus)
+/// The world to use when none is named: the only one that runs, or else the default one if it runs or nothing does.
+async fn running_world(store: &dyn Store) -> anyhow::Result<Arc<World>> {
+    let running = RunningWorlds::find(Some(store), None, SystemClock.now()).await;
+    if running.is_empty() {
+        return worlds::load(DEFAULT_WORLD);
+    }
+
+    let is_alone = running.loaded.len() + running.unreadable.len() == 1;
+    let mut loaded = running.loaded.iter();
+    if let Some(world) = loaded.find(|world| is_alone || world.name.as_str() == DEFAULT_WORLD) {
+        return Ok(world.clone());
+    }
+
+    let names = running.loaded.iter().map(|world| &world.name);
+    let names: Vec<_> = names
+        .chain(&running.unreadable)
+        .map(|name| name.as_str())
+        .collect();
+    bail!(
+        "the server runs {}: name a world or its file with --world",
+        names.join(", ")
+    )
 }
 
 async fn list(bus: &dyn Bus, world: &World, json: bool, limit: usize) -> anyhow::Result<()> {

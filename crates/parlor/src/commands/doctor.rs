@@ -6,6 +6,7 @@ mod people;
 mod roles;
 mod storage;
 
+use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute};
@@ -37,8 +38,8 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct DoctorArgs {
-    /// World files, or names of bundled worlds
-    #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+    /// World files, or names of bundled worlds [default: the worlds that run]
+    #[arg(long = "world", value_name = "WORLD")]
     worlds: Vec<String>,
     #[command(flatten)]
     pub(crate) server: ServerArgs,
@@ -93,22 +94,30 @@ pub(crate) async fn run(
     args: &DoctorArgs,
     url: &str,
 ) -> anyhow::Result<ExitStatus> {
-    let worlds = worlds::load_all(&args.worlds)?;
-    let worlds = config.settings.bus_prefix.on(worlds);
+    let named = worlds::load_all(&args.worlds)?;
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
     let gateway = gateway(url).await;
     if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
-        findings.extend(models::findings(config, &worlds).await);
+        findings.extend(models::findings(config, &or_default(named)?).await);
         findings.push(Finding::good(
             "store",
             "no server has run with these settings yet: `parlor up` makes what it needs",
         ));
         return report(&findings, args.json);
     }
+
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
+    let store = resolve::store(&config.settings, clock.clone()).await;
+    let worlds = if named.is_empty() {
+        unnamed_worlds(store.as_deref().ok(), url, &mut findings).await?
+    } else {
+        named
+    };
+    let worlds = config.settings.bus_prefix.on(worlds);
+
     let mut usable_store = None;
-    match resolve::store(&config.settings, clock.clone()).await {
+    match store {
         Ok(store) => {
             let of_store = store_findings(&*store, &worlds).await;
             let is_well = of_store
@@ -133,6 +142,7 @@ pub(crate) async fn run(
         )),
     }
     findings.extend(models::findings(config, &worlds).await);
+
     // A server that avoids disk writes keeps its roles' heartbeats in memory.
     let may_hide_roles = gateway.ok && config.settings.store.starts_with("sqlite");
     findings.push(gateway);
@@ -149,6 +159,51 @@ pub(crate) async fn run(
     }
     findings.extend(people::findings(config, usable_store, &worlds, args, url, clock.now()).await);
     report(&findings, args.json)
+}
+
+/// The worlds to examine when none is named: those that run, or else those in the store, or else the default one.
+/// Adds a finding that says which they are.
+async fn unnamed_worlds(
+    store: Option<&dyn Store>,
+    url: &str,
+    findings: &mut Vec<Finding>,
+) -> anyhow::Result<Vec<Arc<World>>> {
+    let mut source = "running";
+    let mut found = RunningWorlds::find(store, Some(url), SystemClock.now()).await;
+    if let Some(store) = store.filter(|_| found.is_empty()) {
+        source = "none runs; in the store";
+        found = RunningWorlds::stored(store).await;
+    }
+    if found.is_empty() {
+        let detail = format!("none runs, so {DEFAULT_WORLD} is examined; --world names another");
+        findings.push(Finding::good("worlds", detail));
+        return or_default(Vec::new());
+    }
+
+    if !found.loaded.is_empty() {
+        let names: Vec<_> = found
+            .loaded
+            .iter()
+            .map(|world| world.name.as_str())
+            .collect();
+        findings.push(Finding::good(
+            "worlds",
+            format!("{source}: {}", names.join(", ")),
+        ));
+    }
+    for name in &found.unreadable {
+        let detail =
+            format!("{source}: {name}, which is not examined without its file: add --world FILE");
+        findings.push(Finding::good("worlds", detail));
+    }
+    Ok(found.loaded)
+}
+
+fn or_default(worlds: Vec<Arc<World>>) -> anyhow::Result<Vec<Arc<World>>> {
+    if worlds.is_empty() {
+        return Ok(vec![worlds::load(DEFAULT_WORLD)?]);
+    }
+    Ok(worlds)
 }
 
 async fn cache(config: &Config) -> Vec<Finding> {

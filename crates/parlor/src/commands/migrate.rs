@@ -27,7 +27,9 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     let worlds = worlds::load_all(&args.worlds)?;
     let worlds = config.settings.bus_prefix.on(worlds);
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
-    let store = resolve::store(&config.settings, clock.clone()).await?;
+    let wait = config.settings.wait.duration();
+    let store = resolve::waiting(wait, || resolve::store(&config.settings, clock.clone())).await?;
+
     let pending = store.pending_migrations().await?;
     let report = |state: &str| match pending.as_slice() {
         [] => say("the store is up to date"),
@@ -40,7 +42,11 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     }
     store.migrate().await?;
     report("applied")?;
-    let bus = resolve::bus(&config.settings, &store, clock).await?;
+
+    let bus = resolve::waiting(wait, || {
+        resolve::bus(&config.settings, &store, clock.clone())
+    })
+    .await?;
     if bus.capabilities().shared {
         if args.take_over {
             ownership::take_over(&*bus, &worlds).await?;

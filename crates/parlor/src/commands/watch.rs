@@ -14,7 +14,7 @@ use parlor_model::{Conversation, ConversationId};
 use parlor_ports::store::Happening;
 use parlor_server::flags::ServerArgs;
 use serde::Deserialize;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// Pause before reconnecting.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -45,8 +45,9 @@ struct WatchTarget {
     left: Option<u64>,
 }
 
-/// Follows until stopped, or until `count` messages have been printed.
-pub(crate) async fn run(args: WatchArgs, url: &str) -> anyhow::Result<ExitStatus> {
+/// Follows until stopped, or until `count` messages have been printed. A server that is not up yet is retried for as
+/// long as `wait`.
+pub(crate) async fn run(args: WatchArgs, url: &str, wait: Duration) -> anyhow::Result<ExitStatus> {
     let conversation = match args.conversation {
         Some(text) if text.parse::<ConversationId>().is_err() => {
             Some(whole_id(url, &text).await?.to_string())
@@ -64,8 +65,14 @@ pub(crate) async fn run(args: WatchArgs, url: &str) -> anyhow::Result<ExitStatus
         last_id: None,
         left: args.count,
     };
-    // The reader of the output may go away during a long gap between two events.
-    reader::while_read(watch.run()).await
+
+    // The kernel doesn't end the first process of a container on Ctrl-C, so that process has to end by itself.
+    let is_first_process = std::process::id() == 1;
+    tokio::select! {
+        // The reader of the output may go away during a long gap between two events.
+        ended = reader::while_read(watch.run(wait)) => ended,
+        Ok(()) = tokio::signal::ctrl_c(), if is_first_process => Ok(ExitStatus::Success),
+    }
 }
 
 /// Finds the full id with this prefix among the server's latest conversations.
@@ -88,17 +95,16 @@ fn no_server(url: &str) -> String {
 }
 
 impl WatchTarget {
-    async fn run(&mut self) -> anyhow::Result<ExitStatus> {
+    async fn run(&mut self, wait: Duration) -> anyhow::Result<ExitStatus> {
+        let began = Instant::now();
         let mut connected_before = false;
         loop {
             match self.follow(&mut connected_before).await {
                 Ok(true) => return Ok(ExitStatus::Success),
                 Ok(false) => eprintln!("the server ended the stream; trying again"),
-                Err(error)
-                    if connected_before && error.downcast_ref::<reqwest::Error>().is_some() =>
-                {
-                    eprintln!("not live: {error:#}; trying again");
-                }
+                Err(error) if !error.is::<reqwest::Error>() => return Err(error),
+                Err(error) if connected_before => eprintln!("not live: {error:#}; trying again"),
+                Err(_) if began.elapsed() < wait => {}
                 Err(error) => return Err(error),
             }
             tokio::time::sleep(AGAIN_AFTER).await;
