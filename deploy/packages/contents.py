@@ -11,13 +11,14 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @dataclass(frozen=True)
 class File:
-    """A file, or a folder if it has no content."""
+    """A file, a symbolic link, or a folder if it has neither content nor a target."""
 
     path: str
     """Without a slash before it."""
     content: bytes | None
     mode: int = 0o644
     owner: int = 0
+    link_to: str | None = None
 
 
 def from_disk(path: str, source: Path, mode: int = 0o644) -> File:
@@ -31,7 +32,11 @@ def archive(files: Iterable[File], time: int, prefix: str = "") -> bytes:
         for file in with_folders(files):
             entry = tarfile.TarInfo(prefix + file.path)
             entry.mode, entry.mtime, entry.uid, entry.gid = file.mode, time, file.owner, file.owner
-            if file.content is None:
+            if file.link_to is not None:
+                entry.type = tarfile.SYMTYPE
+                entry.linkname = file.link_to
+                tar.addfile(entry)
+            elif file.content is None:
                 entry.type = tarfile.DIRTYPE
                 tar.addfile(entry)
             else:

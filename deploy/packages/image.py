@@ -100,6 +100,7 @@ def promised(dockerfile: str) -> dict[str, Any]:
 def file_system(program: Program) -> list[File]:
     return [
         from_disk("parlor", program.file, 0o755),
+        File("usr/local/bin/parlor", None, 0o777, link_to="/parlor"),
         *libraries(program.file),
         File(
             "etc/passwd", f"root:x:0:0:root:/:/nologin\nnonroot:x:{ACCOUNT}:{ACCOUNT}:nonroot:/data:/nologin\n".encode()
@@ -107,7 +108,7 @@ def file_system(program: Program) -> list[File]:
         File("etc/group", f"root:x:0:\nnonroot:x:{ACCOUNT}:\n".encode()),
         File("etc/nsswitch.conf", b"passwd: files\ngroup: files\nhosts: files dns\n"),
         File("etc/ssl/certs/ca-certificates.crt", authorities()),
-        File("data", None, 0o755, ACCOUNT),
+        File("data", None, 0o700, ACCOUNT),
         File("tmp", None, 0o1777),
         *(File(f"licenses/{file.path}", file.content) for file in licences.files(program)),
     ]
