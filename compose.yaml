@@ -3,8 +3,9 @@
 #   docker compose up --build
 #   curl http://localhost:3008/initiate
 #
-# The terminal shows what happens where, the page at http://localhost:8000 who is where. Other worlds, and Kafka with a
-# ZooKeeper, are in deploy/compose: see docs/deploy/compose.md.
+# The terminal shows each scene, and the page at http://localhost:8000 shows who is where. For a language model, put
+# GEMINI_API_KEY or PARLOR_LLM into .env beside this file. The other worlds, and Kafka with a ZooKeeper, are in
+# deploy/compose: see docs/deploy/compose.md.
 name: parlor
 
 x-role: &role
@@ -21,10 +22,6 @@ x-role: &role
     postgres: &healthy
       condition: service_healthy
     kafka: *healthy
-
-x-place: &place
-  <<: *role
-  networks: [inside, outside]
 
 services:
   # Once: makes the passwords, where there are none. They stay in a volume that only these containers see.
@@ -52,14 +49,17 @@ services:
     healthcheck:
       test: ["CMD", "pg_isready", "--host=127.0.0.1", "--username=parlor", "--dbname=parlor"]
       interval: 2s
-      timeout: 3s
+      timeout: 10s
       retries: 30
+      start_period: 10m
     restart: unless-stopped
     networks: [inside]
 
   kafka:
     image: apache/kafka:4.3.1
     hostname: kafka
+    # Its log would bury the scenes; `docker compose logs` has it.
+    attach: false
     entrypoint: [bash, /etc/parlor/start]
     environment:
       LOG_DIR: /tmp
@@ -75,8 +75,9 @@ services:
     healthcheck:
       test: ["CMD", "bash", "/etc/parlor/answers", "9092"]
       interval: 3s
-      timeout: 5s
+      timeout: 10s
       retries: 60
+      start_period: 10m
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]
@@ -84,57 +85,59 @@ services:
     tmpfs: [/tmp]
     networks: [inside]
 
-  # Once: brings the schema and the topics to what the roles expect.
+  # Builds the image and runs once: brings the schema and the topics to what the roles expect.
   migrate:
     <<: *role
+    extends:
+      file: deploy/compose/parts.yaml
+      service: migrate
     command: [migrate, --world=hogwarts]
     depends_on:
       postgres: *healthy
       kafka: *healthy
-    restart: "no"
-    healthcheck:
-      disable: true
 
   # Begins runs and tells who is where. 8000 is the usual port, 3008 the world's own.
   master:
-    <<: *place
+    <<: *role
     command: [run, gateway, --world=hogwarts, --no-migrate]
+    # For the key that signs access tokens.
+    volumes: ["secrets:/run/secrets:ro", "gateway:/data"]
     ports:
       - "127.0.0.1:${PARLOR_PORT:-8000}:8000"
       - "127.0.0.1:3008:3008"
 
   library:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=library, --no-migrate]
     ports: ["127.0.0.1:3001:8000"]
 
   gryffindor:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate]
     ports: ["127.0.0.1:3002:8000"]
 
   hut:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=hut, --no-migrate]
     ports: ["127.0.0.1:3003:8000"]
 
   greenhouse:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate]
     ports: ["127.0.0.1:3004:8000"]
 
   muggle-world:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate]
     ports: ["127.0.0.1:3005:8000"]
 
   platform:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=platform, --no-migrate]
     ports: ["127.0.0.1:3006:8000"]
 
   pitch:
-    <<: *place
+    <<: *role
     command: [run, place, --world=hogwarts, --name=pitch, --no-migrate]
     ports: ["127.0.0.1:3007:8000"]
 
@@ -143,13 +146,24 @@ services:
     <<: *role
     command: [run, relay, --world=hogwarts, --no-migrate]
 
+  # Prints each scene: who leaves which place, and where they are sent.
+  owl-post:
+    extends:
+      file: deploy/compose/parts.yaml
+      service: watch
+    command: [watch, --world=hogwarts, "--url=http://master:8000"]
+    depends_on:
+      master:
+        condition: service_started
+
 volumes:
+  gateway:
   secrets:
   postgres:
   kafka:
 
 networks:
-  # Only what is published is reached from outside.
+  # The servers have no route out. Only published ports can be reached from the host.
   inside:
     internal: true
   outside:

@@ -4,6 +4,7 @@ commands and settings, and that manifests follow Kubernetes' schemas and this pr
 Prints one line per problem, and fails if there are any. Needs no network and no container engine.
 """
 
+import copy
 import json
 import math
 import os
@@ -161,19 +162,19 @@ def image():
     file = DEPLOY / "Dockerfile"
     text = file.read_text()
     instructions = re.sub(r"\\\n\s*", " ", text)
-    # What the build context leaves out can't be copied.
-    kept = [line[1:] for line in (DEPLOY / "Dockerfile.dockerignore").read_text().splitlines()
-            if line.startswith("!")]
+    # The program embeds files from all over the checkout, so the build gets every file that git tracks.
+    before_cargo = instructions.partition("cargo build")[0]
+    check(re.search(r"^COPY \. \.$", before_cargo, re.M), file, "does not copy the whole checkout before it builds")
+    ignore = DEPLOY / "Dockerfile.dockerignore"
+    left_out = run("git", "-c", "safe.directory=*", "ls-files", "--cached", "--ignored", f"--exclude-from={ignore}", cwd=ROOT)
+    check(left_out.returncode == 0, ignore, f"git can't list the checkout's files: {left_out.stderr.strip()}")
+    check(not left_out.stdout, ignore, f"leaves out files that git tracks: {left_out.stdout.split()[:5]}")
+    for pattern in ignore.read_text().splitlines():
+        # Docker and git read such patterns alike.
+        check(re.match(r"#|$|!?(/|\*\*/)", pattern), ignore, f"'{pattern}' must begin with / or **/")
     for line in re.findall(r"^COPY (?!--from)(.*)$", instructions, re.M):
-        *sources, _target = line.split()
-        for source in sources:
+        for source in line.split()[:-1]:
             check((ROOT / source).exists(), file, f"copies '{source}', which is not there")
-            top = source.strip("/").split("/")[0]
-            check(any(pathlib.PurePath(top).match(k) for k in kept), file,
-                  f"copies '{source}', which .dockerignore leaves out")
-    members = re.search(r"^members = (\[.*\])", (ROOT / "Cargo.toml").read_text(), re.M)
-    for member in json.loads(members.group(1)):
-        check(f"COPY {member.split('/')[0]}/ " in text, file, f"lacks the workspace's '{member}'")
     rust = re.search(r'^rust-version = "(.*)"', (ROOT / "Cargo.toml").read_text(), re.M).group(1)
     check(f"FROM rust:{rust}-" in text, file, f"is built by another Rust than {rust}")
     for tag in re.findall(r"^FROM (\S+)", text, re.M):
@@ -264,6 +265,13 @@ def joined(under, over):
     return result
 
 
+def part_of(parts, name):
+    """A service of parts.yaml, merged with the one that it extends there."""
+    part = copy.deepcopy(parts[name])
+    source = part.pop("extends", None)
+    return joined(part_of(parts, source["service"]), part) if source else part
+
+
 def composed(file):
     """A Compose file with `extends` resolved and paths relative to its directory."""
     content = yaml.safe_load(file.read_text())
@@ -275,7 +283,10 @@ def composed(file):
         parts = yaml.safe_load(other.read_text())["services"]
         if not check(source["service"] in parts, file, f"{other} has no {source['service']}"):
             continue
-        part = parts[source["service"]]
+        part = part_of(parts, source["service"])
+        # The optional file is the user's own.
+        for shared in (entry for entry in part.pop("env_file", []) if isinstance(entry, str)):
+            part["environment"] = variables_of(other.parent / shared) | part.get("environment", {})
         here = os.path.relpath(other.parent, file.parent)
         if "build" in part:
             part["build"]["context"] = f"{here}/{part['build']['context']}"
@@ -304,7 +315,7 @@ def compose():
         # Check the default profiles, then each of the others.
         for choice in [usual, *([p] for p in sorted(profiles) if [p] != usual)]:
             compose_file(file, {**one, "services": chosen(one, choice)}, file.parent, one)
-        ours = {f"{n}:{PORT}" for n, s in one["services"].items() if is_ours(s) and n != "migrate"}
+        ours = {f"{n}:{PORT}" for n, s in one["services"].items() if is_ours(s) and s["command"][0] == "run"}
         asked = yaml.safe_load((file.parent / "targets.yaml").read_text())
         check(ours == {t for group in asked for t in group["targets"]}, file, "targets.yaml names other roles")
         both = yaml.safe_load(more.read_text())
@@ -389,8 +400,16 @@ def compose_file(file, content, base, all_of_it):
             settings(where, {k: v for k, v in env.items() if v})
             hosts(where, env, names_of(services))
             check(service.get("read_only") and service.get("cap_drop") == ["ALL"], where, "may do too much")
-            build = (base / service["build"]["context"]).resolve()
-            check((build / service["build"]["dockerfile"]).is_file(), where, "is built by nothing")
+            check("outside" in service["networks"] and "GEMINI_API_KEY" in env, where, "can't call a language model")
+            if "build" in service:
+                build = (base / service["build"]["context"]).resolve()
+                check((build / service["build"]["dockerfile"]).is_file(), where, "is built by nothing")
+            else:
+                check(service.get("pull_policy") == "never", where, "would pull the image that another service builds")
+        elif "healthcheck" in service:
+            check("start_period" in service["healthcheck"], where, "counts as unhealthy if it starts slowly")
+    builders = [name for name, service in services.items() if "build" in service]
+    check(len(builders) == 1, file, f"exactly one service must build the image, not {builders}")
     check(used == set(content.get("secrets", {})), file, "has a secret that nobody uses")
 
 
@@ -405,7 +424,7 @@ def hosts(where, env, names):
     for variable in ("PARLOR_BUS", "PARLOR_STORE", "PARLOR_CACHE", "PARLOR_AUTH_ADDR", "PARLOR_CHARACTERS_ADDR",
                      "PARLOR_CHAT_ADDR"):
         address = re.match(r"(?:\w+://)?([^@/]*@)?([\w.-]+)", env.get(variable, ""))
-        if address:
+        if address and env[variable] != "memory":
             host = address.group(2).split(".")[0]
             check(host in names, where, f"{variable} names {host}, which is not there")
             check("ADDR" not in variable or host in env.get("PARLOR_ALLOWED_HOSTS", "").split(","), where,
@@ -596,6 +615,8 @@ def workload(where, by, item, template):
             takes(at, box["args"])
             no_password(at, env)
             settings(at, env)
+            check(any(s.get("secretRef", {}).get("name") == "parlor-models" for s in box["envFrom"]), at,
+                  "does not read the secret parlor-models")
             hosts(at, env, {name for kind, name in by if kind == "Service"})
             files = {f"{m['mountPath']}/{i['path']}" for m in box["volumeMounts"]
                      for i in volumes[m["name"]].get("secret", {}).get("items", [])}

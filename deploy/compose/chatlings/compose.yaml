@@ -33,25 +33,26 @@ services:
       file: ../parts.yaml
       service: rabbitmq
 
-  # Once: brings the schema and the queues to what the roles expect.
+  # Builds the image and runs once: brings the schema and the queues to what the roles expect.
   migrate:
     <<: *role
+    extends:
+      file: ../parts.yaml
+      service: migrate
     command: [migrate, --world=chatlings]
     depends_on:
       rabbitmq:
         condition: service_healthy
       postgres:
         condition: service_healthy
-    restart: "no"
-    healthcheck:
-      disable: true
 
   gateway:
     <<: *role
     command: [run, gateway, --world=chatlings, --no-migrate]
+    # For the key that signs access tokens.
+    volumes: ["gateway:/data"]
     ports:
       - "127.0.0.1:${PARLOR_PORT:-8000}:8000"
-    networks: [inside, outside]
 
   relay:
     <<: *role
@@ -75,11 +76,12 @@ secrets:
     file: ../secrets/rabbitmq-user.conf
 
 volumes:
+  gateway:
   postgres:
   rabbitmq:
 
 networks:
-  # Only what is published is reached from outside.
+  # The servers have no route out. Only published ports can be reached from the host.
   inside:
     internal: true
   outside:

@@ -16,8 +16,6 @@ x-role: &role
     PARLOR_BUS_PASSWORD_FILE: /run/secrets/rabbitmq-password
     PARLOR_CACHE: redis://parlor@redis:6379
     PARLOR_CACHE_PASSWORD_FILE: /run/secrets/redis-password
-    # Names by which they find each other; people come by localhost, and by whatever is added here.
-    PARLOR_ALLOWED_HOSTS: gateway,auth,characters,chat-ws
   secrets: [rabbitmq-password, postgres-password, redis-password]
   depends_on: &after
     migrate:
@@ -43,16 +41,16 @@ services:
       file: ../parts.yaml
       service: redis
 
-  # Once: brings the schema and the queues to what the roles expect.
+  # Builds the image and runs once: brings the schema and the queues to what the roles expect.
   migrate:
     <<: *role
+    extends:
+      file: ../parts.yaml
+      service: migrate
     command: [migrate, --world=companions]
     depends_on:
       rabbitmq: *healthy
       postgres: *healthy
-    restart: "no"
-    healthcheck:
-      disable: true
 
   # The way in for people. It hands on who signs in, who looks for characters, and who talks with them.
   gateway:
@@ -70,7 +68,6 @@ services:
       chat-ws: *healthy
     ports:
       - "127.0.0.1:${PARLOR_PORT:-8000}:8000"
-    networks: [inside, outside]
 
   # The only one that can make tokens. Its key lives and ends with it; the others find the public half in
   # the database, where it stays as long as a token may be good.
@@ -94,10 +91,8 @@ services:
       PARLOR_DELIVERIES_AT: chat-ws
     ports:
       - "127.0.0.1:${PARLOR_CHAT_PORT:-8004}:8000"
-    networks: [inside, outside]
 
-  # Finds what characters answer. With a language model: its key in a file, named by GEMINI_API_KEY_FILE,
-  # and `networks: [inside, outside]`.
+  # Writes the characters' answers, with the language model that .env names.
   ai-consumer:
     <<: *role
     command: [run, mind, --world=companions, --no-migrate]
@@ -127,7 +122,7 @@ volumes:
   rabbitmq:
 
 networks:
-  # Only what is published is reached from outside.
+  # The servers have no route out. Only published ports can be reached from the host.
   inside:
     internal: true
   outside:

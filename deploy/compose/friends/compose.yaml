@@ -34,25 +34,26 @@ services:
       file: ../parts.yaml
       service: rabbitmq
 
-  # Once: brings the schema and the queues to what the roles expect.
+  # Builds the image and runs once: brings the schema and the queues to what the roles expect.
   migrate:
     <<: *role
+    extends:
+      file: ../parts.yaml
+      service: migrate
     command: [migrate, --world=friends]
     depends_on:
       rabbitmq:
         condition: service_healthy
       postgres:
         condition: service_healthy
-    restart: "no"
-    healthcheck:
-      disable: true
 
   gateway:
     <<: *role
     command: [run, gateway, --world=friends, --no-migrate]
+    # For the key that signs access tokens.
+    volumes: ["gateway:/data"]
     ports:
       - "127.0.0.1:${PARLOR_PORT:-8000}:8000"
-    networks: [inside, outside]
 
   relay:
     <<: *role
@@ -78,6 +79,16 @@ services:
     <<: *role
     command: [run, character, --world=friends, --name=Chandler, --no-migrate]
 
+  # Prints what is said.
+  transcript:
+    extends:
+      file: ../parts.yaml
+      service: watch
+    command: [watch, --world=friends, "--url=http://gateway:8000"]
+    depends_on:
+      gateway:
+        condition: service_started
+
 secrets:
   postgres-password:
     file: ../secrets/postgres-password
@@ -87,11 +98,12 @@ secrets:
     file: ../secrets/rabbitmq-user.conf
 
 volumes:
+  gateway:
   postgres:
   rabbitmq:
 
 networks:
-  # Only what is published is reached from outside.
+  # The servers have no route out. Only published ports can be reached from the host.
   inside:
     internal: true
   outside:

@@ -29,6 +29,8 @@ x-role: &role
     kafka-3: *chosen
 
 x-kafka: &kafka
+  # Its log would bury the scenes; `docker compose logs` has it.
+  attach: false
   hostname: kafka
   environment:
     LOG_DIR: /tmp
@@ -37,8 +39,9 @@ x-kafka: &kafka
   healthcheck:
     test: ["CMD", "bash", "/etc/parlor/answers", "9092"]
     interval: 3s
-    timeout: 5s
+    timeout: 10s
     retries: 60
+    start_period: 10m
   restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
@@ -73,8 +76,9 @@ services:
     healthcheck:
       test: ["CMD", "zkServer.sh", "status"]
       interval: 3s
-      timeout: 5s
+      timeout: 10s
       retries: 30
+      start_period: 10m
     restart: unless-stopped
     networks: [inside]
 
@@ -93,80 +97,84 @@ services:
       inside:
         aliases: [kafka]
 
-  # Once: brings the schema and the topics to what the roles expect.
+  # Builds the image and runs once: brings the schema and the topics to what the roles expect.
   migrate:
     <<: *role
+    extends:
+      file: ../parts.yaml
+      service: migrate
     command: [migrate, --world=hogwarts]
     depends_on:
       postgres: *healthy
       kafka: *chosen
       kafka-3: *chosen
-    restart: "no"
-    healthcheck:
-      disable: true
 
   # Begins runs and tells who is where. 8000 is the usual port, 3008 the world's own.
   master:
     <<: *role
     command: [run, gateway, --world=hogwarts, --no-migrate]
+    # For the key that signs access tokens.
+    volumes: ["gateway:/data"]
     ports:
       - "127.0.0.1:${PARLOR_PORT:-8000}:8000"
       - "127.0.0.1:3008:3008"
-    networks: [inside, outside]
 
   library:
     <<: *role
     command: [run, place, --world=hogwarts, --name=library, --no-migrate]
     ports:
       - "127.0.0.1:3001:8000"
-    networks: [inside, outside]
 
   gryffindor:
     <<: *role
     command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate]
     ports:
       - "127.0.0.1:3002:8000"
-    networks: [inside, outside]
 
   hut:
     <<: *role
     command: [run, place, --world=hogwarts, --name=hut, --no-migrate]
     ports:
       - "127.0.0.1:3003:8000"
-    networks: [inside, outside]
 
   greenhouse:
     <<: *role
     command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate]
     ports:
       - "127.0.0.1:3004:8000"
-    networks: [inside, outside]
 
   muggle-world:
     <<: *role
     command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate]
     ports:
       - "127.0.0.1:3005:8000"
-    networks: [inside, outside]
 
   platform:
     <<: *role
     command: [run, place, --world=hogwarts, --name=platform, --no-migrate]
     ports:
       - "127.0.0.1:3006:8000"
-    networks: [inside, outside]
 
   pitch:
     <<: *role
     command: [run, place, --world=hogwarts, --name=pitch, --no-migrate]
     ports:
       - "127.0.0.1:3007:8000"
-    networks: [inside, outside]
 
   # Sends what a killed place left behind.
   relay:
     <<: *role
     command: [run, relay, --world=hogwarts, --no-migrate]
+
+  # Prints each scene: who leaves which place, and where they are sent.
+  owl-post:
+    extends:
+      file: ../parts.yaml
+      service: watch
+    command: [watch, --world=hogwarts, "--url=http://master:8000"]
+    depends_on:
+      master:
+        condition: service_started
 
 secrets:
   postgres-password:
@@ -175,6 +183,7 @@ secrets:
     file: ../secrets/kafka-password
 
 volumes:
+  gateway:
   postgres:
   kafka:
   kafka-3:
@@ -182,7 +191,7 @@ volumes:
   zookeeper-log:
 
 networks:
-  # Only what is published is reached from outside.
+  # The servers have no route out. Only published ports can be reached from the host.
   inside:
     internal: true
   outside:
