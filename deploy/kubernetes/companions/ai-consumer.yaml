@@ -1,5 +1,4 @@
-# Finds what characters answer. With a language model: its key in a secret, mounted as a file that
-# GEMINI_API_KEY_FILE names.
+# Writes the characters' answers, with the language model that the secret `parlor-models` names.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

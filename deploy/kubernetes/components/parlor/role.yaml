@@ -26,7 +26,7 @@
   value:
     - configMapRef:
         name: parlor
-    # Keys of language models, where somebody has made it: GEMINI_API_KEY, ..
+    # The language model of all roles, if this secret exists: PARLOR_LLM, GEMINI_API_KEY and other keys.
     - secretRef:
         name: parlor-models
         optional: true
