@@ -6,7 +6,7 @@ ARGS ?=
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 TOOLS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/parlor-tools
 export PATH := $(PATH):$(TOOLS)/nextest/bin
-SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/lint-new .ci/run deploy/check deploy/rehearse deploy/compose/make-secrets \
+SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/lint-new .ci/run deploy/check deploy/compose/make-secrets \
 	deploy/kubernetes/components/kafka/start deploy/kubernetes/components/kafka/answers \
 	deploy/packages/build deploy/packages/try deploy/packages/try-source $(addprefix deploy/packages/debian/,postinst prerm postrm)
 SHELL := bash
@@ -26,7 +26,7 @@ endif
 # Always the whole workspace: a single package gets other features of the libraries, and so a build of its own.
 NEXTEST := $(CARGO) nextest run --workspace
 
-.PHONY: fuzz help up web needs needs-nextest package build check test test-long test-unit test-web test-deploy test-bus \
+.PHONY: fuzz help up web needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
 	test-stores lint lint-scripts lint-dependencies lint-generated fmt doc manual bench clean-services
 
 help: ## List these targets
@@ -67,7 +67,7 @@ test: needs $(WEB_PACKAGES) build ## Test every feature; starts the servers, sto
 	tests/services run -- $(if $(ARGS),$(NEXTEST) --run-ignored all $(ARGS),tests/run $(PARTS))
 
 test-long: export PARLOR_TEST_LONG := 1
-test-long: test ## The same, and again in other surroundings: the oldest servers, packages, Compose, more kills
+test-long: test ## The same, and again in other surroundings: the oldest servers, packages, more kills
 
 needs:
 	@tests/needs
@@ -78,9 +78,11 @@ needs-nextest:
 test-web: $(WEB_PACKAGES) build ## Run the tests of the web page, in Debian's chromium
 	cd web && npm test
 
-test-deploy: build ## Check what is in deploy/; run what Compose would, without containers (root)
+test-deploy: build ## Check what is in deploy/, without a container engine
 	deploy/check
-	tests/services run -- deploy/rehearse
+
+test-containers: ## Build the image, or take PARLOR_IMAGE, and run each Compose world on Docker (ARGS="-k Hogwarts")
+	python3 -B -m unittest discover --start-directory tests/containers --verbose $(ARGS)
 
 test-unit: ## Run the tests inside the crates, without servers
 	$(CARGO) test --workspace --lib --bins $(ARGS)

@@ -1,6 +1,7 @@
-# Lint and `make test` for every pull request; the long run weekly, and before a release (packages.yml calls it).
+# Lint, `make test` and `make test-containers` for every pull request; the long run weekly, and before a release
+# (packages.yml calls it).
 #
-# Not tried on GitHub. It runs as root in Debian, where `make test` installs what it needs.
+# Not tried on GitHub. The first job runs as root in Debian, where `make test` installs what it needs.
 name: tests
 
 on:
@@ -41,3 +42,13 @@ jobs:
           rustup component add clippy rustfmt
       - run: make needs lint
       - run: make ${{ github.event_name == 'pull_request' && 'test' || 'test-long' }}
+
+  # Builds the image, and runs every Compose file with the official images of the servers.
+  containers:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v6
+      - run: make test-containers
+        env:
+          PARLOR_TEST_LONG: "1"
