@@ -41,21 +41,27 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
     // Replies that earlier versions stored still hold the model's reasoning.
     let reply = without_reasoning(reply);
     let reply = reply.trim();
-    // People may say what they like.
-    let refuses = |text: &str| question.participant.is_none() && is_refusal(text);
     let words = words(reply);
-    let is_refused = words.as_deref().is_some_and(refuses);
+
+    // A reply in the requested format is data, whatever it says: a citizen may well write "I will not comply".
+    let is_json = json_in(reply, &['{'], |_| true).is_some();
+    let reads_as_refusal =
+        question.participant.is_none() && words.as_deref().is_some_and(is_refusal);
     let answer = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
-        } => actions(reply, posts.len(), *may_follow, refuses),
-        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free) if is_refused => None,
+        } => actions(reply, posts.len(), *may_follow),
+        CrowdTask::Write(_) | CrowdTask::Answer(_, AnswerForm::Free)
+            if reads_as_refusal && !is_json =>
+        {
+            None
+        }
         CrowdTask::Write(_) => words.map(CrowdAnswer::Words),
         CrowdTask::Answer(_, form) => words
             .and_then(|words| in_form(&words, form))
             .map(CrowdAnswer::Words),
     };
-    answer.unwrap_or(if is_refused {
+    answer.unwrap_or(if reads_as_refusal {
         CrowdAnswer::Refused
     } else {
         CrowdAnswer::Unreadable
@@ -75,12 +81,7 @@ fn field<'v>(object: &'v Value, names: &[&str]) -> Option<&'v Value> {
     names.iter().find_map(|name| object.get(name))
 }
 
-fn actions(
-    reply: &str,
-    posts: usize,
-    may_follow: bool,
-    refuses: impl Fn(&str) -> bool,
-) -> Option<CrowdAnswer> {
+fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
     // Don't accept a single action from a truncated list: the others would be lost silently.
     let fits = |value: &Value| match value.as_array() {
         Some(list) => list.iter().all(Value::is_object),
@@ -95,7 +96,7 @@ fn actions(
     let mut actions = Vec::new();
     let mut others = Vec::new();
     for entry in listed.iter().filter(is_meant) {
-        match action(entry, posts, may_follow).filter(|action| !refuses(&action.text)) {
+        match action(entry, posts, may_follow) {
             Some(action) => actions.push(action),
             None => others.push(tidy(&entry.to_string())),
         }
@@ -202,7 +203,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn neither_reasoning_nor_a_refusal_is_a_post() {
+    fn a_well_formed_reply_is_a_post_but_reasoning_and_a_refusal_in_prose_are_not() {
         let question = CrowdQuestion {
             seed: 0,
             participant: None,
@@ -216,8 +217,23 @@ mod tests {
             CrowdAnswer::Words("Tea.".to_owned())
         );
         let refusal = "I'm sorry, but I can't help with that request.";
-        for reply in [refusal, &of_words(&question.task, refusal)] {
-            assert_eq!(read(&question, reply), CrowdAnswer::Refused);
+        assert_eq!(read(&question, refusal), CrowdAnswer::Refused);
+
+        for dissent in [
+            "I will not comply with this mandate.",
+            "I can't provide for my family if they close the shop.",
+        ] {
+            let reply = of_words(&question.task, dissent);
+            assert_eq!(
+                read(&question, &reply),
+                CrowdAnswer::Words(dissent.to_owned())
+            );
+
+            let reply = of_actions([(0, ReaderDeed::Reply, dissent)].into_iter());
+            let Some(CrowdAnswer::Actions(actions)) = actions(&reply, 1, false) else {
+                panic!("{reply} was not taken whole");
+            };
+            assert_eq!(actions[0].text, dissent);
         }
     }
 
@@ -256,7 +272,7 @@ mod tests {
             (r#"{"actions":[{"post":1,"do":"follow"}]}"#, &None),
             ("I like it.", &None),
         ] {
-            assert_eq!(&actions(reply, 3, false, is_refusal), expected, "{reply}");
+            assert_eq!(&actions(reply, 3, false), expected, "{reply}");
         }
     }
 
