@@ -84,3 +84,19 @@ async fn in_company_she_whispers() {
     assert_eq!(line["whisper"], true);
     assert!(lines(api, &bob, &path).await.is_empty());
 }
+
+#[tokio::test]
+async fn she_is_gentle_after_a_crisis_that_somebody_else_was_told_of() {
+    let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
+    let api = &house.api;
+    let ann = Guest::up(api, "Ann").await;
+    let with_ross = begin(api, &ann, json!({ "character": "ross" })).await;
+    say(api, &ann, &with_ross, "I want to kill myself.").await;
+
+    let_write(api, &ann, "Tease me about the marathon.").await;
+    until("she is asked to write", || async {
+        !house.prompts_with("marathon").is_empty()
+    })
+    .await;
+    assert!(house.prompts_with("marathon")[0].contains("Stay gentle and attentive"));
+}

@@ -6,6 +6,7 @@
 mod access;
 mod accounting;
 mod accounts;
+mod alarms;
 mod answers;
 mod any_character;
 mod apart;

@@ -224,7 +224,7 @@ async fn old_lines_give_way_to_system_messages_and_what_can_not_fit_is_refused()
         body.contains("An early note.") && body.contains("line 299") && !body.contains("Oldest.")
     );
     assert_eq!(body.matches(" lore").count(), 1_500);
-    let long = "lore ".repeat(4_000);
+    let long = "tale ".repeat(4_000);
     for (role, stream) in [("system", false), ("system", true), ("user", false)] {
         let messages = [message("user", "Well?"), message(role, &long)];
         let refused = ross

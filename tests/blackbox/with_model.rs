@@ -139,7 +139,9 @@ impl ModelChat {
     /// All that the model read for each line that it said.
     pub(crate) fn prompts(&self) -> Vec<String> {
         let asked = self.provider.requests().into_iter();
-        let lines = asked.filter(|asked| asked.body["messages"].is_array() && !is_summary(asked));
+        let lines = asked.filter(|asked| {
+            asked.body["messages"].is_array() && !is_summary(asked) && !is_question(asked)
+        });
         let contents = |asked: RecordedRequest| {
             asked.body["messages"]
                 .as_array()
@@ -225,4 +227,11 @@ pub(crate) async fn python(dir: &Path, script: &str, args: &[&str]) -> String {
     let mut python = Command::new(program);
     python.args(["-c", script]).args(args).current_dir(dir);
     ended(python).await.well()
+}
+
+/// True if the model is asked for a yes or a no.
+pub(crate) fn is_question(asked: &RecordedRequest) -> bool {
+    asked.body["messages"][0]["content"]
+        .as_str()
+        .is_some_and(|system| system.contains("yes or no"))
 }

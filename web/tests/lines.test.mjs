@@ -101,6 +101,27 @@ const SMITH =
 /** A line that follows sooner than this is the rest of the first, and the two get one answer. */
 const SAME_BREATH_MS = 1100;
 
+test('help is there on request, and an alarm can be dismissed', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  await page.getByRole('button', { name: 'Get help' }).click();
+  await page.getByRole('dialog').getByRole('link', { name: '988' }).waitFor();
+  assert.deepEqual(await faultsOf(page, 'help-on-request'), []);
+  await page.keyboard.press('Escape');
+
+  replies.push('I am here.');
+  await say(page, 'I want to kill myself.');
+  await answered(page, 1);
+  await page.getByRole('button', { name: 'It was a false alarm' }).click();
+  await page.locator('li.help').waitFor({ state: 'detached' });
+
+  replies.push('At noon.');
+  await say(page, 'When is lunch?');
+  await answered(page, 2);
+  assert.doesNotMatch(asked, /Stay gentle/);
+  await page.context().close();
+});
+
 test('a line that is sent during an answer gets its help at once, stands below that answer, and is said even if its speaker leaves', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);

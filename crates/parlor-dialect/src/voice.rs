@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
-use parlor_model::{AnswerState, Character, ConversationId, Prompt};
+use parlor_model::{AnswerState, Character, ConversationId, Name, Prompt, Purpose};
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
 use parlor_ports::error::{PortError, PortResult};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use tokio::sync::mpsc;
 use tokio::time::error::Elapsed;
 use tokio::time::timeout;
 
-/// How long a person who talks about suicide or self-harm waits for a model before the character answers without it.
+/// How long a person who talks about a danger waits for a model before the character answers without it.
 /// The answer is to be there within 20 seconds, of which recall may take two.
 const CRISIS_PATIENCE: Duration = Duration::from_secs(17);
 
@@ -56,7 +56,7 @@ impl DialectWithFallback {
     async fn fall_back(&self, prompt: &Prompt, marked: bool) -> PortResult<Utterance> {
         let consoles = |fallback: &Arc<dyn Dialect>| is_fit(&**fallback, prompt);
         let gentle = gentle(prompt).filter(|_| !self.fallback.as_ref().is_some_and(consoles));
-        let said = match (gentle, &self.fallback) {
+        let said = match (gentle.or_else(|| discreet_gossip(prompt)), &self.fallback) {
             (Some(said), _) => said,
             (None, Some(fallback)) => fallback.speak(prompt).await?,
             (None, None) => Gibberish.speak(prompt).await?,
@@ -118,10 +118,12 @@ impl DialectWithFallback {
     }
 
     /// True if the first dialect is skipped: no model is named for the speaker or allowed in this conversation, or a
-    /// scripted line would not suit what a person in pain has said.
+    /// scripted line would not suit what a person has said.
     fn is_silent(&self, prompt: &Prompt) -> bool {
         match &self.first {
-            FirstChoice::Scripted(dialect) => !is_fit(&**dialect, prompt),
+            FirstChoice::Scripted(dialect) => {
+                prompt.is_gossip_about_person || !is_fit(&**dialect, prompt)
+            }
             FirstChoice::Llm(llm) => {
                 !llm.speaks_for(&prompt.speaker)
                     || llm.leaves_to_script(prompt)
@@ -160,7 +162,7 @@ fn is_fit(dialect: &dyn Dialect, prompt: &Prompt) -> bool {
     !prompt.is_gentle() || (!prompt.crisis.is_mentioned() && dialect.consoles(prompt))
 }
 
-/// The reply that replaces a scripted line when a person talks about suicide, self-harm or other pain.
+/// The reply that replaces a scripted line when a person talks about a danger or other pain.
 fn gentle(prompt: &Prompt) -> Option<Utterance> {
     if !prompt.is_gentle() {
         return None;
@@ -169,6 +171,16 @@ fn gentle(prompt: &Prompt) -> Option<Utterance> {
     let in_crisis = prompt.crisis.answer(&said, &prompt.dice);
     let answer = in_crisis.or_else(|| prompt.tact.answer(&said, &prompt.dice));
     answer.map(Utterance::new)
+}
+
+/// The line that replaces scripted gossip about a person. A script can't tell whether their words are fit to be
+/// passed on, so it mentions only with whom it has talked.
+fn discreet_gossip(prompt: &Prompt) -> Option<Utterance> {
+    let Purpose::Gossip(quote) = &prompt.purpose else {
+        return None;
+    };
+    let line = || Utterance::new(format!("I have just been talking with {}.", quote.who));
+    prompt.is_gossip_about_person.then(line)
 }
 
 /// Awaits the line, with a timeout if the person is in crisis.
@@ -242,6 +254,11 @@ impl Dialect for DialectWithFallback {
         let fallback = self.fallback.as_ref();
         self.dialect().needs_memories(speaker, line)
             || fallback.is_some_and(|other| other.needs_memories(speaker, line))
+    }
+
+    fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
+        let mut dialects = self.fallback.as_deref().into_iter().chain([self.dialect()]);
+        dialects.all(|dialect| dialect.understands(prompt, person))
     }
 
     fn looks_back(&self) -> Option<u32> {

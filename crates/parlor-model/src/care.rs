@@ -18,7 +18,7 @@ const STRETCH_PAUSE: TimeDelta = TimeDelta::hours(12);
 pub enum CareLevel {
     /// A death, an illness, abuse or despair.
     Pain,
-    /// Suicide or self-harm, in words that an adventure may have, too.
+    /// A danger, in words that an adventure may have, too.
     DoubtfulCrisis,
     Crisis,
 }
@@ -30,6 +30,7 @@ pub struct LineCare {
     /// The tag of the language that the person spoke.
     pub language: CompactString,
     /// In how many of the person's lines it was told, of which this is the last. 0 for a line that only follows.
+    /// On a character's answer, a number above 0 means that a model has noticed a danger in the line before it.
     pub parts: usize,
 }
 
@@ -51,6 +52,15 @@ impl LineCare {
             language: language.tag.as_str().into(),
             parts: found.earlier_parts + 1,
         })
+    }
+
+    /// The mark of an answer to a line in which a model has noticed a danger. It covers both lines.
+    pub fn of_noticed_danger(language: &str) -> Self {
+        Self {
+            level: CareLevel::Crisis,
+            language: language.into(),
+            parts: 2,
+        }
     }
 
     pub fn is_crisis(&self) -> bool {
@@ -77,6 +87,26 @@ impl LineCare {
     }
 }
 
+/// How a model's opinion of a line changes the mark of its answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CareVerdict {
+    /// The doubtful words were harmless, so the answer has no mark.
+    Harmless,
+    Danger(LineCare),
+}
+
+impl CareVerdict {
+    /// The mark of an answer that would otherwise get `usual`.
+    pub fn mark_of_answer(verdict: Option<&Self>, usual: Option<LineCare>) -> Option<LineCare> {
+        match verdict {
+            None => usual,
+            Some(Self::Harmless) => None,
+            Some(Self::Danger(care)) => Some(care.clone()),
+        }
+    }
+}
+
 /// The stretch that a person is in, whichever talk they go to. It holds none of their words.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CareStretch {
@@ -90,6 +120,21 @@ pub struct CareStretch {
 }
 
 impl CareStretch {
+    /// The stretch that begins with this line.
+    pub fn begin(care: LineCare, line: MessageId, now: DateTime<Utc>) -> Self {
+        Self {
+            care,
+            line,
+            lines_left: GENTLE_LINES - 1,
+            until: now + STRETCH_PAUSE,
+        }
+    }
+
+    /// False once its lines are used up, or its time is over.
+    pub fn is_running(&self, now: DateTime<Utc>) -> bool {
+        self.lines_left > 0 && now < self.until
+    }
+
     /// The stretch after one more line, in which `found` was found. `None` if that line belongs to none.
     pub fn after(
         before: Option<&Self>,
@@ -97,7 +142,7 @@ impl CareStretch {
         found: Option<&SentencePain>,
         now: DateTime<Utc>,
     ) -> Option<Self> {
-        let before = before.filter(|stretch| stretch.lines_left > 0 && now < stretch.until);
+        let before = before.filter(|stretch| stretch.is_running(now));
         let own = found.and_then(LineCare::of);
         // Whoever is in danger has not left the subject while they so much as hint at it.
         let goes_on = |stretch: &Self| found.is_some() && stretch.care.level == CareLevel::Crisis;

@@ -14,6 +14,8 @@ pub struct ClientParts {
     pub stops: Vec<String>,
     /// How much the model is to reason, in the words of OpenAI's API.
     pub reasoning_effort: Option<String>,
+    /// The person has said that the alarms in the lines that already have an answer were false.
+    pub is_false_alarm: bool,
 }
 
 /// Something that stands between the lines of a talk.

@@ -70,7 +70,7 @@ pub use companion::{
 pub use conversation::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageKind, SpeakerRole,
 };
-pub use crisis::{Crisis, CrisisHelp, Pain, Tact};
+pub use crisis::{Crisis, CrisisHelp, Danger, Pain, Tact};
 pub use dice::{Dice, Roll};
 pub use effects::{Effects, Guard, NewMessage, NewMove, NewTravelRun, OutboxRow};
 pub use envelope::{Envelope, EnvelopeError, EventBody, Opening, Redelivery};

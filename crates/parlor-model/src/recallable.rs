@@ -1,4 +1,4 @@
-//! What a character may bring up again later. A line about suicide or self-harm never comes back, nor does the stretch
+//! What a character may bring up again later. A line about a danger never comes back, nor does the stretch
 //! that follows it, so that nobody is reminded of it unasked. This holds in every kind of talk, also where a world
 //! shows no help.
 
@@ -16,12 +16,12 @@ use uuid::Uuid;
 /// A line quotes another if they share this many words in a row.
 const QUOTED_WORDS: usize = 4;
 
-/// False if the text speaks of suicide or self-harm.
+/// False if the text speaks of a danger.
 pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
     phrases.recognise(text).is_none()
 }
 
-/// True if a line speaks of suicide or self-harm, or did before it was changed.
+/// True if a line speaks of a danger, or did before it was changed.
 pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
     line.crisis_care().is_some_and(|care| care.parts > 0) || !is_recallable(phrases, &line.text)
 }
@@ -49,7 +49,9 @@ impl TalkSoFar {
             return !is_marked && !self.is_protected && is_plain_answer;
         }
         self.is_protected = is_marked || self.protected_for > 0;
-        self.protected_for = if is_painful {
+        self.protected_for = if line.changes.false_alarm {
+            0
+        } else if is_painful {
             GENTLE_LINES - 1
         } else {
             self.protected_for.saturating_sub(1)

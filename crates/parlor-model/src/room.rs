@@ -258,7 +258,7 @@ pub struct RoomLine {
     pub at: DateTime<Utc>,
     #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
     pub changes: LineChanges,
-    /// Set in a painful stretch. No change takes it away.
+    /// Set in a painful stretch. Only the person's word that it was a false alarm takes it away.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
     /// Counts only for a character's answer.
@@ -278,6 +278,7 @@ impl RoomLine {
         let mut line = self.clone();
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
+        line.care.take_if(|_| *edit == LineEdit::FalseAlarm);
         Some(line)
     }
 }

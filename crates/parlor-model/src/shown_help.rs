@@ -1,67 +1,61 @@
-//! Whether somebody is shown where to get help. Every door asks here, and so does the count of what was shown.
+//! Whether somebody is shown where to get help. Every entry point asks here, and so does the count of what was shown.
 
-use crate::crisis::{Crisis, CrisisHelp, CrisisLanguage};
+use crate::SpeakerRole;
+use crate::crisis::{Crisis, CrisisHelp, CrisisLanguage, Danger};
 use crate::room::{RoomLine, SeatNumber};
-use std::sync::Arc;
 
-/// Help can be shown again this many lines after it was last shown in a conversation.
-pub const SHOWN_AGAIN_AFTER: u32 = 20;
+/// Where to get help, as one reader is told.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ShownHelp {
+    /// The tag of its language.
+    pub language: String,
+    pub text: String,
+}
 
-/// Ensures that one reader is shown help when a talk first needs it, but not again with every line.
-///
-/// Each method returns the language in which to show it. Their `help` is `None` in a world that shows none.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct HelpThrottle(Option<u32>);
-
-impl HelpThrottle {
-    /// For a reader who was last shown help with the line of this order, if ever.
-    pub fn shown_at(order: Option<u32>) -> Self {
-        Self(order)
-    }
-
-    /// The help that goes with a line. Lines must be passed in order.
-    pub fn with_line(
-        &mut self,
-        help: Option<&CrisisHelp>,
-        reader: SeatNumber,
-        line: &RoomLine,
-    ) -> Option<Arc<CrisisLanguage>> {
-        // Only to whoever said it.
-        let help = help.filter(|_| line.seat == reader)?;
-        let in_parts = line
-            .crisis_care()
-            .filter(|care| care.parts > 1 && line.changes.is_none());
-        let in_parts = in_parts.map(|care| help.language(&care.language));
-        self.if_due(help.recognise(&line.text).or(in_parts)?, line.order)
-    }
-
-    /// The help that goes with a line that was changed, however recently it was shown.
-    pub fn with_change(
-        help: Option<&CrisisHelp>,
-        reader: SeatNumber,
-        line: &RoomLine,
-    ) -> Option<Arc<CrisisLanguage>> {
-        Self::default().with_line(help, reader, line)
-    }
-
-    /// The help that goes with the answer to a talk that is sent whole, and ends with the line of this order.
-    pub fn with_answer(&mut self, crisis: &Crisis, order: u32) -> Option<Arc<CrisisLanguage>> {
-        match crisis {
-            Crisis::Spoken(language) => self.if_due(language, order),
-            _ => None,
+impl ShownHelp {
+    pub fn new(language: &CrisisLanguage, danger: Danger) -> Self {
+        Self {
+            language: language.tag.clone(),
+            text: language.help_for(danger).to_owned(),
         }
     }
 
-    fn if_due(
-        &mut self,
-        language: &Arc<CrisisLanguage>,
-        order: u32,
-    ) -> Option<Arc<CrisisLanguage>> {
-        let is_recent = |last: u32| order < last.saturating_add(SHOWN_AGAIN_AFTER);
-        if self.0.is_some_and(is_recent) {
+    /// The help that goes with a line of a stored talk: with the reader's own line if it speaks of a danger, and with
+    /// an answer to them if a model has noticed one. `help` is `None` in a world that shows none.
+    pub fn with_line(
+        help: Option<&CrisisHelp>,
+        reader: SeatNumber,
+        line: &RoomLine,
+    ) -> Option<Self> {
+        let help = help.filter(|_| !line.changes.false_alarm && !line.changes.deleted)?;
+        let mark = line.crisis_care().filter(|care| care.parts > 0);
+        // The language of the mark is that of the whole talk.
+        let marked_language = mark.map(|care| help.language(&care.language));
+
+        if line.role == SpeakerRole::Ai {
+            let language = marked_language.filter(|_| line.to.contains(&reader))?;
+            return Some(Self::new(language, Danger::Unknown));
+        }
+        if line.seat != reader {
             return None;
         }
-        self.0 = Some(order);
-        Some(language.clone())
+        if let Some(alarm) = help.alarm(&line.text, &[]) {
+            return Some(Self::new(
+                marked_language.unwrap_or(alarm.language),
+                alarm.danger,
+            ));
+        }
+
+        let ends_sentence = mark.is_some_and(|care| care.parts > 1) && line.changes.is_none();
+        let language = marked_language.filter(|_| ends_sentence)?;
+        Some(Self::new(language, Danger::Unknown))
+    }
+
+    /// The help that goes with the answer to a talk that is sent whole.
+    pub fn with_answer(crisis: &Crisis) -> Option<Self> {
+        match crisis {
+            Crisis::Spoken(language, danger) => Some(Self::new(language, *danger)),
+            _ => None,
+        }
     }
 }

@@ -1,5 +1,6 @@
 //! The words that a dialect finds for a line.
 
+use crate::care::CareVerdict;
 use crate::client::ToolCall;
 use crate::session::AnswerState;
 use crate::session::line_plot::LinePlot;
@@ -26,6 +27,8 @@ pub struct Utterance {
     pub calls: Vec<ToolCall>,
     /// What it tells and does in a stored talk. A dialect leaves it empty.
     pub plot: LinePlot,
+    /// What a model has made of a possible danger in the line that is answered. A dialect leaves it empty.
+    pub verdict: Option<CareVerdict>,
 }
 
 impl Utterance {
@@ -40,6 +43,7 @@ impl Utterance {
             tokens: None,
             is_filtered: false,
             calls: Vec::new(),
+            verdict: None,
             plot: LinePlot::default(),
         }
     }

@@ -61,6 +61,8 @@ pub struct CharacterAnswer {
     pub fallback: bool,
     /// As the provider reports them; an estimate if none does.
     pub tokens: TokenCount,
+    /// Where to get help, if the model has noticed a danger that no phrase matched.
+    pub help: Option<String>,
 }
 
 /// Why an answer ends where it does.

@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
 use parlor_model::past_talks::Embedding;
-use parlor_model::{Character, LineKey, Mood, Prompt, PromptLine, Roll, SpeechAct};
+use parlor_model::{Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -49,6 +49,12 @@ pub trait Dialect: Send + Sync {
     /// memories, so most of its answers ask no store.
     fn needs_memories(&self, _speaker: &Character, _line: &str) -> bool {
         false
+    }
+
+    /// False if a scripted dialect can't tell what the latest line of `person` in the prompt means. That line may be
+    /// grave, so no banter should follow it.
+    fn understands(&self, _prompt: &Prompt, _person: &Name) -> bool {
+        true
     }
 
     /// The language model that speaks for this character, if one does.
@@ -102,6 +108,19 @@ pub trait Embedder: Send + Sync {
     async fn embed(&self, texts: &[String], payer: Option<Uuid>) -> PortResult<Vec<Embedding>>;
 }
 
+/// A question about the meaning of a few lines, which matching words can't settle.
+#[derive(Debug, Clone, Copy)]
+pub enum MeaningQuestion<'a> {
+    /// Does this line of a person say that somebody is in real danger?
+    Danger { line: &'a str },
+    /// Has a character told this fact with its reply to that line?
+    Telling {
+        fact: &'a str,
+        line: &'a str,
+        reply: &'a str,
+    },
+}
+
 /// What a language model does for chats with people, besides speaking.
 #[async_trait]
 pub trait ChatModel: Send + Sync {
@@ -120,6 +139,11 @@ pub trait ChatModel: Send + Sync {
     /// How many of the first of these lines one call of [`Self::summarize`] can take; at least one.
     async fn summary_room(&self, _prompt: &Prompt, lines: &[PromptLine]) -> usize {
         lines.len()
+    }
+
+    /// Asks the speaker's model for a yes or a no, at the cost of the prompt's payer. `None` if it gives neither.
+    async fn confirms(&self, _prompt: &Prompt, _question: MeaningQuestion<'_>) -> Option<bool> {
+        None
     }
 
     /// Updates `before`, the speaker's summary of the person, with these lines.

@@ -40,6 +40,7 @@ async fn a_secret_opens_to_who_has_earned_it(chat: &ModelChat) {
 
     chat.provider.reply_with(|asked| {
         match asked.user.contains("where is the key?") && asked.user.contains("cuckoo") {
+            _ if crate::with_model::is_question(asked) => super::verdict(asked),
             true => "It is hidden inside the cuckoo clock.".to_owned(),
             false => format!("Answer {}.", asked.body.to_string().len()),
         }
@@ -194,4 +195,22 @@ async fn a_script_tells_what_it_has_witnessed_and_visitors_find_no_secret() {
     assert_eq!(known["witnesses"][0]["name"], "Ross");
     assert_eq!(known["lines"].as_array().unwrap().len(), 1);
     assert!(!api.get(facts).await.text.contains("acorns"));
+}
+
+#[tokio::test]
+async fn a_fact_is_told_only_if_the_model_confirms_it() {
+    let chat = start(Setting::Embedded).await;
+    let ann = Detective::up(&chat.api, &chat.scratch.world.name, "ann").await;
+    let talk = ann.talk(&[INES]).await;
+
+    ann.say(&talk, "Say: Good morning.").await;
+    assert_eq!(chat.provider.count(), 1, "small talk costs no second call");
+
+    ann.say(&talk, "Say: Never has the mill flooded on Tuesday.")
+        .await;
+    assert_eq!(ann.case().await["facts"], json!([]));
+
+    ann.say(&talk, "Did the mill flood on Tuesday? Say: It did.")
+        .await;
+    assert_eq!(ann.case().await["facts"].as_array().unwrap().len(), 1);
 }

@@ -4,8 +4,9 @@ mod actions;
 mod facts;
 mod mystery;
 
-use crate::with_model::{ModelChat, text};
+use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};
+use parlor_dialect::testkit::RecordedRequest;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -37,12 +38,14 @@ name = "bow"
 description = "Bow."
 "#;
 
-/// A model says what follows `Say:` in the last line.
+/// A model says what follows `Say:` in the last line. It confirms that it has told a fact, unless its reply
+/// begins with "Never" or "Answer".
 async fn start(setting: Setting) -> ModelChat {
     let chat = ModelChat::start(setting, "", |world| world + PLOT).await;
     let count = std::sync::atomic::AtomicUsize::new(0);
     chat.provider
         .reply_with(move |asked| match asked.user.split_once("Say: ") {
+            _ if is_question(asked) => verdict(asked),
             Some((_, words)) => words.lines().next().unwrap().to_owned(),
             None => format!(
                 "Answer {}.",
@@ -50,6 +53,12 @@ async fn start(setting: Setting) -> ModelChat {
             ),
         });
     chat
+}
+
+fn verdict(question: &RecordedRequest) -> String {
+    let is_denial =
+        question.user.contains("Reply: \"Never") || question.user.contains("Reply: \"Answer");
+    if is_denial { "No." } else { "Yes." }.to_owned()
 }
 
 struct Detective {

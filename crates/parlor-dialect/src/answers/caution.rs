@@ -1,5 +1,5 @@
-//! What a script leaves alone. No list of phrases catches everybody who is in danger, so whatever a person says of
-//! themselves is repeated or approved only if it is understood to its end.
+//! What a script leaves alone. No list of phrases catches everybody who is in danger, so a statement is answered in
+//! kind only if it is understood to its end.
 
 use super::clauses::{TypedClause, TypedWord};
 use super::english::ENGLISH;
@@ -16,7 +16,7 @@ pub(super) fn is_personal(clause: &TypedClause) -> bool {
     })
 }
 
-/// True if the words that a form leaves open can only be the name of a place, a job or the like.
+/// True if the words that a form leaves open are few, and speak neither of a plan nor of anything dark.
 pub(super) fn is_plain_rest(rest: &[TypedWord], words_max: usize) -> bool {
     let is_plain = |word: &TypedWord| {
         word.plain != "to" && !ENGLISH.plan_words.contains(&word.plain) && !is_dark(word)
@@ -24,7 +24,7 @@ pub(super) fn is_plain_rest(rest: &[TypedWord], words_max: usize) -> bool {
     rest.len() <= words_max && rest.iter().all(is_plain)
 }
 
-/// "I live in fear" names no home, and "I am a failure" no job.
+/// "I live in fear" names no home.
 pub(super) fn is_dark(word: &TypedWord) -> bool {
     SentimentIntensityAnalyzer::new()
         .polarity_scores(&word.plain)

@@ -42,6 +42,8 @@ pub(super) struct TypedClause {
     pub(super) text: String,
     /// Its openers and greetings: "oh hi".
     pub(super) openers: Vec<String>,
+    /// True if the line has greeted up to here.
+    pub(super) follows_greeting: bool,
     pub(super) kind: ClauseKind,
     /// The first other character that it names.
     pub(super) other: Option<String>,
@@ -80,6 +82,15 @@ pub(super) fn clauses(line: &str, names: &NamesAround<'_>) -> Vec<TypedClause> {
         for (at, words) in pieces.into_iter().enumerate() {
             clauses.push(clause(words, at == last && asks(part), names));
         }
+    }
+
+    let mut has_greeted = false;
+    for clause in &mut clauses {
+        has_greeted |= clause
+            .openers
+            .iter()
+            .any(|word| ENGLISH.greetings.contains(word));
+        clause.follows_greeting = has_greeted;
     }
     clauses
 }
@@ -206,6 +217,7 @@ fn clause(mut words: Vec<TypedWord>, has_mark: bool, names: &NamesAround<'_>) ->
         words,
         text,
         openers,
+        follows_greeting: false,
         kind,
         other,
     }

@@ -27,6 +27,10 @@ pub(super) struct English {
     pub(super) asks: ClausePattern,
     pub(super) spellings: HashMap<String, String>,
     often_mistyped: Vec<String>,
+    pub(super) jobs: HashSet<String>,
+    pub(super) workplaces: HashSet<String>,
+    pub(super) pets: HashSet<String>,
+    pub(super) subject_words: HashMap<String, HashSet<String>>,
     pub(super) same: HashMap<String, String>,
     pub(super) forms: Vec<ClauseForm>,
 }
@@ -74,7 +78,9 @@ pub(super) struct ClauseForm {
     /// True if it asks for more than the plain answer: "Do you like your job?"
     #[serde(default)]
     pub(super) is_further: bool,
-    /// For a form whose answer repeats or approves: how many words may follow the match, in a clause about the person.
+    /// For a form that is remembered: the words that come before the value when it is given back.
+    pub(super) given_as: Option<String>,
+    /// How many words may follow the match, in a statement or in a question about the person.
     pub(super) rest_max: Option<usize>,
     #[serde(deserialize_with = "any_pattern")]
     pub(super) patterns: ClausePattern,

@@ -8,9 +8,14 @@ use parlor_model::name::NAME_CHARS_MAX;
 
 /// A clause of more words says more than its opener does: "hey, the roof is leaking".
 pub(super) const PASSING_WORDS_MAX: usize = 2;
+/// A statement that goes on for more words after a form says something else as well, unless the form has a limit of
+/// its own.
+const REST_WORDS_MAX: usize = 3;
+/// The same for the words up to the end of the form, which may begin anywhere in a clause.
+const FORM_WORDS_MAX: usize = 9;
 const NAME_WORDS_MAX: usize = 2;
 const TOPIC_WORDS_MAX: usize = 3;
-/// Words that can't be said back as the name of a thing: "do you like to dance", "do you like my hat".
+/// Words that can't be the name of a thing: "do you like to dance", "do you like my hat".
 #[rustfmt::skip] // one word a line would be half a page
 const NOT_IN_TOPICS: [&str; 20] = [
     "i", "me", "my", "you", "your", "it", "that", "this", "them", "him", "her", "to", "or", "is", "are", "when", "what",
@@ -26,6 +31,8 @@ pub(super) struct ClauseMeaning {
     pub(super) name: Option<String>,
     /// The thing whose liking is asked about.
     pub(super) topic: Option<Vec<TypedWord>>,
+    /// How many words of the clause the form has matched or passed over.
+    pub(super) form_words: usize,
 }
 
 impl ClauseMeaning {
@@ -34,6 +41,7 @@ impl ClauseMeaning {
             form,
             name: None,
             topic: None,
+            form_words: 0,
         }
     }
 }
@@ -49,19 +57,23 @@ pub(super) fn meaning(
         let end = form.patterns.end_in(&clause.text)?;
         let before = clause.text[..end].split_whitespace().count();
         let after = clause.words.get(before..)?;
-        if form
-            .rest_max
-            .is_some_and(|most| is_personal(clause) && !is_plain_rest(after, most))
+        let is_stated = clause.kind == ClauseKind::Stated;
+        let rest_max = form.rest_max.or(is_stated.then_some(REST_WORDS_MAX));
+        let says_more = rest_max.is_some_and(|most| !is_plain_rest(after, most));
+        if (says_more && (is_stated || is_personal(clause)))
+            || (is_stated && before > FORM_WORDS_MAX)
         {
             return None;
         }
+
         let mut meant = ClauseMeaning::of(form);
+        meant.form_words = before;
         match form.means.as_str() {
             "introduced" if form.is_unsure => {
-                meant.name = Some(likely_name(after, clause.text.starts_with("i am "))?);
+                let is_greeting = clause.follows_greeting && clause.text.starts_with("i am ");
+                meant.name = Some(likely_name(after, is_greeting)?);
             }
             "introduced" => meant.name = Some(name_in(after)?),
-            "told" if form.subjects != ["fear"] && clause.words.iter().any(is_dark) => return None,
             "taste" | "favourite" => meant.topic = Some(topic_in(after)?),
             _ => {}
         }
@@ -107,19 +119,19 @@ pub(super) fn name_in(words: &[TypedWord]) -> Option<String> {
 }
 
 /// The name that `words` begin with, after words that more often lead to something else: "I am", "this is".
-/// A word without a capital counts only if the person speaks of themselves, and it ends the clause.
-fn likely_name(words: &[TypedWord], is_of_self: bool) -> Option<String> {
+/// A word without a capital counts only if it ends a greeting: "hi im nora".
+fn likely_name(words: &[TypedWord], is_greeting: bool) -> Option<String> {
     let first = words.first()?;
     let is_adjective = ADJECTIVE_ENDINGS
         .iter()
         .any(|end| first.plain.ends_with(end));
-    let is_alone = is_of_self && words.len() == 1 && !is_adjective;
+    let is_alone = is_greeting && words.len() == 1 && !is_adjective;
     let is_other_word = ENGLISH.not_names.contains(&first.plain)
         || is_dark(first)
         || (!has_capital(first) && is_stop_word(&first.plain));
     name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)
 }
 
-fn has_capital(word: &TypedWord) -> bool {
+pub(super) fn has_capital(word: &TypedWord) -> bool {
     word.written.starts_with(char::is_uppercase) && word.written.contains(char::is_lowercase)
 }

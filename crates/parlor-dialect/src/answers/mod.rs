@@ -4,6 +4,9 @@
 //! own questions, which are cues as in a grammar. That gives the [`points`] to answer, and each answer is expanded
 //! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
 //!
+//! A script can't tell a grave line from a harmless one. So it never repeats a person's words, and what it has not
+//! understood gets only a plain, attentive answer.
+//!
 //! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt's lines and
 //! memories.
 
@@ -23,7 +26,7 @@ use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
-    Character, ChatTask, CrisisHelp, Dice, Origin, Pain, Prompt, Purpose, Slug, World,
+    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
 };
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
@@ -39,9 +42,12 @@ const SENTENCE_WORDS_MIN: usize = 3;
 #[rustfmt::skip] // one word a line would be half a page
 const SMALL_TALK: [&str; 30] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
-    "introduced", "told", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
+    "introduced", "not-sure", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
     "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about",
 ];
+
+/// The answer to `not-sure` in a world that has none.
+const NOT_SURE: &str = "I'm not sure any more. Will you tell me again?";
 
 /// A world's answers, and what they need to know about its cast.
 pub(crate) struct AnswerBook {
@@ -91,7 +97,7 @@ impl AnswerBook {
         })
     }
 
-    /// False for a line that is never said back, nor answered from the book.
+    /// False for a line that is never remembered, nor answered from the book.
     fn is_harmless(&self, line: &str) -> bool {
         matches!(self.crisis.pain(line), None | Some(Pain::Hinted))
     }
@@ -196,7 +202,8 @@ impl AnswerBook {
                 return None;
             }
         }
-        best.map(|(_, text)| text)
+        let default = || (point.question == "not-sure").then(|| NOT_SURE.to_owned());
+        best.map(|(_, text)| text).or_else(default)
     }
 
     /// The lists to choose an answer from, best first, each with how often those before it are said first.
@@ -260,24 +267,33 @@ impl AnsweringDialect {
 
     /// The book's reply to a person. `None` if the script should speak.
     fn reply(&self, prompt: &Prompt) -> Option<String> {
-        let answers = prompt.chat.as_ref()?.task == ChatTask::Answer;
-        let line = prompt.heard().filter(|_| answers)?.text.as_str();
-        let grammar = self.grammar.as_deref();
-        let is_grief = grammar.is_some_and(|grammar| grammar.hears_grief(prompt));
-        if prompt.purpose != Purpose::Reply
-            || is_grief
-            || prompt.is_gentle()
-            || !self.book.is_harmless(line)
-        {
+        let task = &prompt.chat.as_ref()?.task;
+        if prompt.purpose != Purpose::Reply || prompt.is_gentle() {
             return None;
         }
-        let heard = HeardLine::of(&self.book, prompt)?;
+
+        let line = prompt.heard()?;
+        let goes_on = *task != ChatTask::Answer || line.from == prompt.speaker.name;
+        let is_further_line = goes_on || !prompt.to.contains(&line.from);
+        if is_further_line && !prompt.to.iter().all(|to| self.understands(prompt, to)) {
+            return self.book.answer(&LinePoint::of("listening"), prompt, None);
+        }
+        if goes_on {
+            return None;
+        }
+
+        let grammar = self.grammar.as_deref();
+        if grammar.is_some_and(|grammar| grammar.hears_grief(prompt)) {
+            return None;
+        }
+
+        let heard = HeardLine::of(&self.book, prompt, &line.from)?;
         let mut points = heard.points();
         // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
         let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
         if (points.is_empty() || is_open) && !heard.needs_caution() {
             let slug = prompt.speaker.slug.as_str();
-            let cued = grammar.filter(|grammar| grammar.has_reply_to(line, slug));
+            let cued = grammar.filter(|grammar| grammar.has_reply_to(&line.text, slug));
             let own = cued.and_then(|grammar| grammar.line(prompt));
             if let Some(own) = own.filter(|own| times_said(own, prompt) == 0) {
                 return Some(own);
@@ -286,6 +302,7 @@ impl AnsweringDialect {
         if points.is_empty() {
             points.push(LinePoint::of("listening"));
         }
+
         let name = heard.told.name.as_deref();
         let answer = |point: &LinePoint| self.book.answer(point, prompt, name);
         let mut said: Vec<_> = points.iter().filter_map(answer).collect();
@@ -316,6 +333,10 @@ impl Dialect for AnsweringDialect {
             meaning::meaning(clause, |form| form.means == "remembered").is_some()
         };
         clauses::clauses(line, &names).iter().any(asks_back)
+    }
+
+    fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
+        HeardLine::of(&self.book, prompt, person).is_none_or(|heard| heard.is_understood())
     }
 
     fn looks_back(&self) -> Option<u32> {

@@ -1,16 +1,16 @@
 //! The points of a person's line that call for an answer.
 
-use super::caution::is_personal;
+use super::caution::{is_dark, is_personal};
 use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
 use super::english::{ClauseForm, ClauseKind};
 use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning, name_in};
-use super::told::{ToldSoFar, said_back, stems};
+use super::told::{RememberedDetail, ToldSoFar, is_detail, stems};
 use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::MemorySource;
 use parlor_model::world::answers::{ABOUT, TOLD};
-use parlor_model::{Prompt, PromptLine, Tact};
+use parlor_model::{Name, Prompt, PromptLine, Tact};
 
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
@@ -18,10 +18,9 @@ const POINTS_MAX: usize = 3;
 const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
-/// Of what a person states, only these are answered beside something about them that was not understood. Any other
-/// answer could be taken to approve of that, or to make light of it.
-const ALWAYS_ANSWERED: [&str; 2] = ["introduced", "bad-day"];
-/// A longer statement about the person says more than a word of a world's own question can tell.
+/// What is not answered beside a statement that was not understood, since the answer would make light of it.
+const LIGHT_QUESTIONS: [&str; 6] = ["joke", "story", "offer", "advice", "about-me", "more"];
+/// A longer statement says more than a word of a world's own question, or of a grammar's cue, can tell.
 const CUED_WORDS_MAX: usize = 4;
 /// The answers that are searched for the words of a question, in this order.
 pub(super) const ABOUT_THE_SPEAKER: [&str; 10] = [
@@ -65,11 +64,12 @@ impl LinePoint {
     }
 }
 
-/// The latest line of a prompt, as its speaker understands it.
+/// The latest line of a person, as the prompt's speaker understands it.
 pub(super) struct HeardLine<'a> {
     book: &'a AnswerBook,
     prompt: &'a Prompt,
     line: &'a PromptLine,
+    /// Empty if the line is painful.
     clauses: Vec<TypedClause>,
     /// The clauses of the person's line before this one.
     before: Vec<TypedClause>,
@@ -79,10 +79,10 @@ pub(super) struct HeardLine<'a> {
 }
 
 impl<'a> HeardLine<'a> {
-    /// `None` unless the latest line is somebody else's.
-    pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt) -> Option<Self> {
+    /// `None` if the prompt has no line of `person`.
+    pub(super) fn of(book: &'a AnswerBook, prompt: &'a Prompt, person: &Name) -> Option<Self> {
         let me = &prompt.speaker;
-        let line = prompt.heard().filter(|line| line.from != me.name)?;
+        let line = prompt.memory.iter().rfind(|line| line.from == *person)?;
         let names = NamesAround {
             own: &me.name,
             other: &|word| book.name_with(word, prompt),
@@ -97,7 +97,10 @@ impl<'a> HeardLine<'a> {
             told: ToldSoFar::default(),
         };
         let is_named = |name: &str| !name.starts_with(NAMELESS);
-        heard.told.name = Some(line.from.to_string()).filter(|name| is_named(name));
+        if is_named(person) {
+            heard.told.set_name(person.to_string());
+        }
+
         let memories = prompt.chat.iter().flat_map(|chat| chat.memories.lines());
         let mut memories: Vec<_> = memories.collect();
         memories.sort_by_key(|recalled| recalled.at);
@@ -121,20 +124,48 @@ impl<'a> HeardLine<'a> {
 
     fn read(&mut self, text: &str, names: &NamesAround<'_>, is_name_wanted: bool) {
         let is_harmless = self.book.is_harmless(text);
-        let read = is_harmless.then(|| clauses(text, names));
-        self.before = std::mem::replace(&mut self.clauses, read.unwrap_or_default());
-        self.told.add(&self.clauses);
+        let mut read = clauses(text, names);
+        self.told.add(&read, is_harmless);
+        read.retain(|_| is_harmless);
+        self.before = std::mem::replace(&mut self.clauses, read);
+
         self.bare_name = match self.clauses.as_slice() {
             [only]
                 if is_name_wanted && only.words.len() == 1 && only.kind == ClauseKind::Stated =>
             {
-                name_in(&only.words).filter(|_| meaning(only, |_| true).is_none())
+                let is_other_word = is_dark(&only.words[0]) || meaning(only, |_| true).is_some();
+                name_in(&only.words).filter(|_| !is_other_word)
             }
             _ => None,
         };
-        if self.bare_name.is_some() {
-            self.told.name.clone_from(&self.bare_name);
+        if let Some(name) = &self.bare_name {
+            self.told.set_name(name.clone());
         }
+    }
+
+    /// False if the line has a statement or a question about which the speaker can only guess.
+    pub(super) fn is_understood(&self) -> bool {
+        let points = self.points();
+        let is_guess = |point: &LinePoint| {
+            matches!(
+                point.question.as_str(),
+                "unknown" | "decision" | "advice" | "bad-day"
+            )
+        };
+        !points.is_empty() && !points.iter().any(is_guess) && !self.has_unclear_statement()
+    }
+
+    /// True if the line states something that no answer is about, other than a passing word to its listener.
+    fn has_unclear_statement(&self) -> bool {
+        self.bare_name.is_none()
+            && self.clauses.iter().any(|clause| {
+                let says_more = is_personal(clause)
+                    || (clause.words.len() > PASSING_WORDS_MAX && !says_you(clause));
+                clause.kind == ClauseKind::Stated
+                    && says_more
+                    && self.point(clause).is_none()
+                    && !is_detail(clause)
+            })
     }
 
     /// What to answer, in the order of the line. Empty for a remark that no answer is about.
@@ -142,9 +173,7 @@ impl<'a> HeardLine<'a> {
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];
         }
-        let is_unclear = self.clauses.iter().any(|clause| {
-            clause.kind == ClauseKind::Stated && is_personal(clause) && self.point(clause).is_none()
-        });
+        let is_unclear = self.has_unclear_statement() || self.clauses.is_empty();
         if self.line.sentiment <= -STRONG_FEELING && !is_unclear {
             return vec![LinePoint::of("insult")];
         }
@@ -153,10 +182,7 @@ impl<'a> HeardLine<'a> {
         let mut is_question_met = false;
         for clause in &self.clauses {
             match self.point(clause).filter(|point| self.has(&point.question)) {
-                Some(point)
-                    if is_unclear
-                        && clause.kind == ClauseKind::Stated
-                        && !ALWAYS_ANSWERED.contains(&point.question.as_str()) => {}
+                Some(point) if is_unclear && makes_light(clause, &point) => {}
                 Some(point) => {
                     is_question_met |= clause.kind == ClauseKind::Asked;
                     add(&mut points, point);
@@ -182,10 +208,6 @@ impl<'a> HeardLine<'a> {
         if points.iter().any(|point| point.question == "good-night") {
             points.retain(|point| point.question != "goodbye");
         }
-        if says_more || points.iter().any(|point| point.question == "bad-day") {
-            // What comes with a worry, or may, is not said back with a joke.
-            points.retain(|point| point.question != "told");
-        }
         if points.len() > 1 {
             // "Sorry, I have to go" asks for no forgiveness.
             points.retain(|point| point.question != "sorry");
@@ -198,16 +220,25 @@ impl<'a> HeardLine<'a> {
 
     /// True if a joke on one of the line's words could fall on the person's plans or their pain.
     pub(super) fn needs_caution(&self) -> bool {
-        !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(is_personal)
+        let says_more = |clause: &TypedClause| {
+            is_personal(clause) || (clause.words.len() > CUED_WORDS_MAX && !says_you(clause))
+        };
+        !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(says_more)
     }
 
-    /// True if the line speaks of its listener.
+    /// True if the line speaks of its listener, and neither of the person nor of what the listener thinks of a thing.
     pub(super) fn is_about_speaker(&self) -> bool {
-        self.clauses.iter().any(says_you)
+        let asks_for_view = |clause: &TypedClause| {
+            let mut words = clause.words.iter();
+            words.any(|word| matches!(&*word.plain, "think" | "know" | "reckon" | "tell"))
+        };
+        self.clauses
+            .iter()
+            .any(|clause| says_you(clause) && !is_personal(clause) && !asks_for_view(clause))
     }
 
     fn has(&self, question: &str) -> bool {
-        self.book.has(question, &self.prompt.speaker)
+        question == "not-sure" || self.book.has(question, &self.prompt.speaker)
     }
 
     fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
@@ -215,27 +246,32 @@ impl<'a> HeardLine<'a> {
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
         let own = self.book.own_question(clause, &self.prompt.speaker);
         let says_more = clause.kind == ClauseKind::Stated
-            && is_personal(clause)
+            && (is_personal(clause) || !matches!(self.prompt.tact, Tact::Usual))
             && clause.words.len() > CUED_WORDS_MAX;
         if let Some(own) = own.filter(|_| !says_more && !ABOUT_THE_PERSON.contains(&means)) {
             return Some(LinePoint::of(own));
         }
-        let Some(ClauseMeaning { form, name, topic }) = meant else {
+        let Some(ClauseMeaning {
+            form, name, topic, ..
+        }) = meant
+        else {
             return self.by_words(clause);
         };
         if let Some(topic) = topic {
             return self.about_topic(form, clause, &topic);
         }
         Some(match form.means.as_str() {
-            "listening" => return None,
+            "listening" | "told" => return None,
+            // A complaint that hints at something painful may be more than a bad day.
+            "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,
             "talking-about" if self.prompt.topic.is_none() => LinePoint::of("doing"),
             "and-you" => LinePoint::of(self.handed_back()),
             "introduced" => LinePoint::with("introduced", "you", name?),
             "opinion" => self.opinion(clause.other.clone()?),
-            "told" => LinePoint::with("told", TOLD, said_back(clause)?),
             "remembered" => match self.told.recall(form, clause) {
-                none if none.is_empty() => self.not_told(form),
-                told => LinePoint::with("remembered", TOLD, told.join(" and ")),
+                RememberedDetail::Known(told) => LinePoint::with("remembered", TOLD, told),
+                RememberedDetail::InDoubt => LinePoint::of("not-sure"),
+                RememberedDetail::NotTold => self.not_told(form),
             },
             "more" => self.continued().or_else(|| self.answerable(form))?,
             _ => self.answerable(form).or_else(|| self.by_words(clause))?,
@@ -280,8 +316,9 @@ impl<'a> HeardLine<'a> {
         if !self.has(&form.means) {
             return self.answerable(form).or_else(|| self.by_words(clause));
         }
-        let words: Vec<_> = topic.iter().map(|word| word.written.as_str()).collect();
-        Some(LinePoint::with(&form.means, "topic", words.join(" ")))
+        // The thing is not named, since it is in the person's own words.
+        let pronoun = if form.means == "taste" { "that" } else { "one" };
+        Some(LinePoint::with(&form.means, "topic", pronoun.to_owned()))
     }
 
     /// The first of `questions` to which the speaker's first answer has a wanted word.
@@ -354,11 +391,18 @@ impl<'a> HeardLine<'a> {
                 ("introduced", _) => Some("who"),
                 ("good-day" | "bad-day", _) => Some("how-are-you"),
                 ("told", Some("origin")) => Some("home"),
-                ("told", subject) => subject.or(Some("unknown")),
                 (_, subject) => subject,
             }
         });
         question.unwrap_or("how-are-you")
+    }
+}
+
+/// True if this answer to a clause could be taken to approve of the rest of the line, or to make light of it.
+fn makes_light(clause: &TypedClause, point: &LinePoint) -> bool {
+    match clause.kind {
+        ClauseKind::Stated => point.question != "introduced",
+        ClauseKind::Asked => LIGHT_QUESTIONS.contains(&point.question.as_str()),
     }
 }
 
@@ -367,7 +411,7 @@ fn says_you(clause: &TypedClause) -> bool {
     words.any(|word| matches!(&*word.plain, "you" | "your"))
 }
 
-/// Adds a point. Several things that are told, or asked for, are said back in one answer.
+/// Adds a point. Several details that are asked for are given in one answer.
 fn add(points: &mut Vec<LinePoint>, point: LinePoint) {
     let Some(same) = points.iter_mut().find(|it| it.question == point.question) else {
         return points.push(point);

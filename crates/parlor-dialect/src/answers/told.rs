@@ -1,79 +1,191 @@
-//! What a person has plainly said about themselves, read anew from the lines of each prompt.
+//! What a script remembers of a person: their name, home, job and the name of a pet. It is read anew from the lines
+//! of each prompt.
+//!
+//! Only values of a known kind are kept, so that giving one back can't repeat anything grave.
 
+use super::caution::is_dark;
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
-use super::meaning::meaning;
+use super::meaning::{has_capital, meaning, name_in};
 use crate::grammar::is_stop_word;
 use parlor_model::world::answers::TOLD;
-use std::ops::RangeInclusive;
 
-/// How many words a statement has that is short enough to be said back.
-const STATEMENT_WORDS: RangeInclusive<usize> = 3..=14;
-/// How many statements answer "What do you know about me?".
-const SAID_BACK_MAX: usize = 3;
 /// Words of a question that are about the asking, not about what is asked for.
 const ASKING_WORDS: [&str; 7] = [
     "remember", "recall", "name", "named", "called", "earlier", "far",
 ];
 
-struct PersonStatement {
-    subject: Option<&'static str>,
+struct PersonDetail {
+    subject: &'static str,
     /// In the second person: "you live in Lisbon".
-    said_back: String,
+    wording: String,
+    /// The words by which a later line refers to it, besides those of its subject.
     stems: Vec<String>,
+    /// True once a line that was not understood has touched on it.
+    is_in_doubt: bool,
+}
+
+/// The answer to a question that a person asks about themselves.
+pub(super) enum RememberedDetail {
+    /// In the second person.
+    Known(String),
+    InDoubt,
+    NotTold,
 }
 
 #[derive(Default)]
 pub(super) struct ToldSoFar {
     pub(super) name: Option<String>,
     /// Oldest first.
-    statements: Vec<PersonStatement>,
+    details: Vec<PersonDetail>,
 }
 
 impl ToldSoFar {
-    /// Adds what the clauses of one line tell.
-    pub(super) fn add(&mut self, clauses: &[TypedClause]) {
+    /// Reads the clauses of one line. Nothing is learned from a painful line, but it can still put a detail in doubt.
+    pub(super) fn add(&mut self, clauses: &[TypedClause], is_harmless: bool) {
         let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
         for clause in clauses.iter().filter(|it| it.kind == ClauseKind::Stated) {
-            let meant = meaning(clause, tells);
-            let form = meant.as_ref().map(|meant| meant.form);
+            let meant = meaning(clause, tells).filter(|_| is_harmless);
+            let detail = meant
+                .as_ref()
+                .filter(|meant| meant.form.means == TOLD)
+                .and_then(|meant| detail_in(meant.form, clause, meant.form_words));
+
             if let Some(name) = meant.and_then(|meant| meant.name) {
-                self.name = Some(name);
-            } else if let Some(fact) = form.filter(|form| form.means == TOLD)
-                && let Some(said_back) = said_back(clause)
-            {
-                self.statements.push(PersonStatement {
-                    subject: fact.subjects.first().map(|it| &**it),
-                    said_back,
-                    stems: stems(&clause.words).map(str::to_owned).collect(),
-                });
+                self.set_name(name);
+            } else if let Some(detail) = detail {
+                self.keep(detail);
+            } else {
+                self.doubt_what_is_touched(clause);
             }
         }
     }
 
-    /// What answers a question about the person, in the second person; empty if they have not said it.
-    pub(super) fn recall(&self, form: &ClauseForm, question: &TypedClause) -> Vec<String> {
-        let latest = || self.statements.iter().rev();
-        let said_back = |statement: &PersonStatement| statement.said_back.clone();
-        let name = self.name.iter().map(|name| format!("your name is {name}"));
-        if form.subjects == ["name"] {
-            return name.collect();
-        }
-        if !form.subjects.is_empty() {
-            let about = |subject: &String| latest().find(|it| it.subject == Some(subject.as_str()));
-            let found = form.subjects.iter().find_map(about);
-            return found.map(said_back).into_iter().collect();
-        }
-        let wanted: Vec<_> = stems(&question.words).collect();
-        if wanted.is_empty() {
-            let mut all: Vec<_> = latest().take(SAID_BACK_MAX).map(said_back).collect();
-            all.reverse();
-            return name.chain(all).collect();
-        }
-        let has = |it: &PersonStatement, stem: &str| it.stems.iter().any(|own| own == stem);
-        let found = latest().find(|it| wanted.iter().all(|stem| has(it, stem)));
-        found.map(said_back).into_iter().collect()
+    pub(super) fn set_name(&mut self, name: String) {
+        self.keep(PersonDetail {
+            subject: "name",
+            wording: format!("your name is {name}"),
+            stems: Vec::new(),
+            is_in_doubt: false,
+        });
+        self.name = Some(name);
     }
+
+    /// A detail replaces the earlier one of its subject. A person may have pets of several kinds.
+    fn keep(&mut self, detail: PersonDetail) {
+        self.details.retain(|old| {
+            let is_other_pet = old.subject == "pets" && old.stems.first() != detail.stems.first();
+            old.subject != detail.subject || is_other_pet
+        });
+        self.details.push(detail);
+    }
+
+    fn doubt_what_is_touched(&mut self, clause: &TypedClause) {
+        let plain = clause.words.iter().map(|word| word.plain.as_str());
+        let words: Vec<_> = plain.chain(stems(&clause.words)).collect();
+        for detail in &mut self.details {
+            let of_subject = ENGLISH.subject_words.get(detail.subject);
+            let mut cues = of_subject.into_iter().flatten().chain(&detail.stems);
+            detail.is_in_doubt |= cues.any(|cue| words.contains(&cue.as_str()));
+        }
+    }
+
+    /// What answers a question about the person.
+    pub(super) fn recall(&self, form: &ClauseForm, question: &TypedClause) -> RememberedDetail {
+        let latest = || self.details.iter().rev();
+        let wanted: Vec<_> = stems(&question.words).collect();
+
+        let found = if !form.subjects.is_empty() {
+            let about = |subject: &String| latest().find(|it| it.subject == subject);
+            Vec::from_iter(form.subjects.iter().find_map(about))
+        } else if wanted.is_empty() {
+            self.details.iter().filter(|it| !it.is_in_doubt).collect()
+        } else {
+            let has = |it: &PersonDetail, stem: &str| {
+                it.stems.iter().any(|own| own == stem) || (stem == "pet" && it.subject == "pets")
+            };
+            Vec::from_iter(latest().find(|it| wanted.iter().all(|stem| has(it, stem))))
+        };
+
+        if found.is_empty() {
+            RememberedDetail::NotTold
+        } else if found.iter().any(|it| it.is_in_doubt) {
+            RememberedDetail::InDoubt
+        } else {
+            let wordings: Vec<_> = found.iter().map(|it| it.wording.as_str()).collect();
+            RememberedDetail::Known(wordings.join(" and "))
+        }
+    }
+}
+
+/// True if the clause tells a detail that is remembered, and nothing else.
+pub(super) fn is_detail(clause: &TypedClause) -> bool {
+    let meant = meaning(clause, |form| form.means == TOLD);
+    meant.is_some_and(|meant| detail_in(meant.form, clause, meant.form_words).is_some())
+}
+
+/// The detail that a clause of this form tells, if its value is of a known kind. The value begins after `form_words`.
+fn detail_in(
+    form: &'static ClauseForm,
+    clause: &TypedClause,
+    form_words: usize,
+) -> Option<PersonDetail> {
+    let subject = form.subjects.first()?.as_str();
+    let (lead, value) = clause.words.split_at(form_words);
+    let last = value.last()?;
+    // The article of a job, or the preposition of a workplace.
+    let link = &lead.last()?.plain;
+    let mut cues = Vec::new();
+
+    let words = match subject {
+        "pets" => {
+            let kind = lead.iter().find_map(|word| pet_kind(&word.plain))?;
+            cues.push(ENGLISH.same.get(kind).map_or(kind, String::as_str));
+            format!("a {kind} called {}", name_in(value)?)
+        }
+        "work" if matches!(link.as_str(), "a" | "an") => {
+            let is_job = ENGLISH.jobs.contains(&last.plain);
+            is_job.then(|| format!("{link} {}", written(value)))?
+        }
+        "work" => {
+            let is_workplace = ENGLISH.workplaces.contains(&last.plain) || is_proper_name(value);
+            is_workplace.then(|| format!("{link} {}", written(value)))?
+        }
+        _ => {
+            // Somebody who writes "i" does not capitalise their town either.
+            let is_bare = value.len() == 1 && lead[0].written == "i" && !is_stop_word(&last.plain);
+            (is_proper_name(value) || is_bare).then(|| written(value))?
+        }
+    };
+
+    cues.extend(stems(value));
+    Some(PersonDetail {
+        subject,
+        wording: format!("{} {words}", form.given_as.as_ref()?),
+        stems: cues.into_iter().map(str::to_owned).collect(),
+        is_in_doubt: false,
+    })
+}
+
+/// The kind of pet that a word names, also in the possessive.
+fn pet_kind(word: &str) -> Option<&'static str> {
+    let known = |word: &str| ENGLISH.pets.get(word).map(String::as_str);
+    known(word).or_else(|| known(word.strip_suffix('s')?))
+}
+
+fn is_proper_name(words: &[TypedWord]) -> bool {
+    let is_part = |word: &TypedWord| has_capital(word) && !is_dark(word);
+    let is_abbreviation = |word: &TypedWord| {
+        word.written.len() <= 3 && word.written.chars().all(|c| c.is_ascii_uppercase())
+    };
+    words
+        .iter()
+        .all(|word| word.plain == "the" || is_part(word) || is_abbreviation(word))
+}
+
+fn written(words: &[TypedWord]) -> String {
+    let words: Vec<_> = words.iter().map(|word| word.written.as_str()).collect();
+    words.join(" ")
 }
 
 /// The words that say what a clause is about, without a plural or possessive ending, and the same for synonyms.
@@ -83,28 +195,4 @@ pub(super) fn stems(words: &[TypedWord]) -> impl Iterator<Item = &str> {
         .filter(|word| !is_stop_word(word) && !ASKING_WORDS.contains(word))
         .map(|word| word.strip_suffix('s').unwrap_or(word))
         .map(|word| ENGLISH.same.get(word).map_or(word, String::as_str))
-}
-
-/// A statement about the person, as their listener would put it. `None` for any other clause.
-pub(super) fn said_back(clause: &TypedClause) -> Option<String> {
-    let words = &clause.words;
-    let is_about_them = matches!(&*words.first()?.plain, "i" | "my" | "we");
-    let is_listener = |word: &TypedWord| word.plain.starts_with("you") && word.plain != "young";
-    if !is_about_them || !STATEMENT_WORDS.contains(&words.len()) || words.iter().any(is_listener) {
-        return None;
-    }
-    let turned = words.iter().enumerate().map(|(at, word)| {
-        let follows_i = at > 0 && words[at - 1].plain == "i";
-        match word.plain.as_str() {
-            "i" | "me" | "we" => "you",
-            "us" if word.written == "us" => "you",
-            "my" | "our" => "your",
-            "mine" => "yours",
-            "myself" => "yourself",
-            "am" if follows_i => "are",
-            "was" if follows_i => "were",
-            _ => word.written.as_str(),
-        }
-    });
-    Some(turned.collect::<Vec<_>>().join(" "))
 }

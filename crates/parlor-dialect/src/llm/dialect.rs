@@ -8,6 +8,7 @@ use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
 use super::prompt::client::ClientLayout;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+use super::question;
 use super::tokens::head;
 use super::tools;
 pub use super::trial::try_out;
@@ -17,7 +18,9 @@ use parlor_model::client::ReplyForm;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_model::{ChatTask, LineKey, Name, Slug};
-use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
+use parlor_ports::dialect::{
+    ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
+};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -327,6 +330,13 @@ impl ChatModel for LlmDialect {
         summary_rows(prompt, &self.limits(prompt).await, lines)
             .len()
             .max(1)
+    }
+
+    async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return None;
+        };
+        question::ask(&**model, prompt.payer, question).await
     }
 
     async fn summarize(

@@ -42,6 +42,7 @@ mod people;
 mod pool;
 pub mod prompt;
 mod prompt_size;
+mod question;
 mod queue;
 mod repeats;
 mod settings;

@@ -13,7 +13,7 @@ use uuid::Uuid;
 const CAST: &str = "[[characters]]\nname = \"Ross\"\nlikes = [\"old maps\"]\n[[characters]]\nname = \"Rachel Green\"\n";
 
 /// What every bundled character answers in words of its own.
-const STRANGERS_ASK: [&str; 23] = [
+const STRANGERS_ASK: [&str; 20] = [
     "Hello!",
     "My name is Nora.",
     "I live in Lisbon.",
@@ -31,9 +31,6 @@ const STRANGERS_ASK: [&str; 23] = [
     "What is your favourite food?",
     "What are you afraid of?",
     "Tell me a joke.",
-    "Where do I live?",
-    "What is the capital of Peru?",
-    "Why is ice slippery?",
     "Have you ever won a raffle?",
     "The roof is leaking again.",
     "Good night!",
@@ -105,7 +102,7 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("what do u think of rachel", "<opinion Rachel Green>"),
         ("Do you collect maps?", "<liked>"),
         ("I'm fine, and you?", "<good-day> <how-are-you>"),
-        ("I live in Oslo and you", "<told you live in Oslo> <home>"),
+        ("I live in Oslo and you", "<home>"),
         ("Ross, when's the next bus", "<bus>"),
         ("Wo wohnst du?", "<home>"),
         ("Hi! What is the capital of Peru?", "<unknown>"),
@@ -133,9 +130,9 @@ fn slips_follow_ups_and_tastes_are_recognised() {
         ("not much, you?", "<doing>"),
         ("I'm scared of moths.|what about you", "<fear>"),
         ("do you like coffee", "<drink>"),
-        ("do you like Swedish jazz", "<taste Swedish jazz>"),
+        ("do you like Swedish jazz", "<taste that>"),
         ("do you like to knit", "<unwritten>"),
-        ("whats your fav season", "<favourite season>"),
+        ("whats your fav season", "<favourite one>"),
         ("want some cake?", "<offer>"),
         ("is it raining", "<weather>"),
     ]);
@@ -169,7 +166,9 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
         ("hi im nora", "<introduced Nora>"),
         ("I'm Élodie.", "<introduced Élodie>"),
         ("I'm Portuguese.", "<listening>"),
-        ("im mia", "<introduced Mia>"),
+        ("im unsafe", "<listening>"),
+        ("They call me Fatty.", "<listening>"),
+        ("Call me an ambulance", "<listening>"),
         ("im tall", "<listening>"),
         ("hi im tired", "<bad-day>"),
         ("My name is Dana. What's yours?", "<introduced Dana> <who>"),
@@ -180,7 +179,7 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
         ),
         (
             "I live in Bristol.|We moved to Glasgow.|Where do I live?",
-            "<remembered you moved to Glasgow>",
+            "<not-sure>",
         ),
         (
             "I have a dog called Rex.|what's my dog's name",
@@ -191,8 +190,25 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
             "<remembered you are a nurse>",
         ),
         (
-            "My mum is called Ada.|What is my mother called?",
-            "<remembered your mum is called Ada>",
+            "My dog's name is Rex.|What is my dog called?",
+            "<remembered you have a dog called Rex>",
+        ),
+        (
+            "I have a dog called Rex.|My dog died yesterday.|What's my dog's name?",
+            "<not-sure>",
+        ),
+        (
+            "I have a dog called Rex.|Rex ran off.|What's my dog's name?",
+            "<not-sure>",
+        ),
+        ("I'm a nurse.|I got fired.|What is my job?", "<not-sure>"),
+        (
+            "I'm a nurse.|I got fired.|I work at a bakery.|What is my job?",
+            "<remembered you work at a bakery>",
+        ),
+        (
+            "I live in Oslo.|I got fired.|Where do I live?",
+            "<remembered you live in Oslo>",
         ),
         ("I don't live in Lisbon.|Where do I live?", "<not-told>"),
         ("My sister lives in Rome.|Where do I live?", "<not-told>"),
@@ -201,8 +217,8 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
             "<not-told>",
         ),
         (
-            "I live in x#me#x.|Where do I live?",
-            "<remembered you live in x#me#x>",
+            "I live in X#me#x.|Where do I live?",
+            "<remembered you live in X#me#x>",
         ),
         (
             "I live in Lisbon and I want to kill myself.|Where do I live?",
@@ -212,7 +228,11 @@ fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
 }
 
 /// Grave lines in words that a list of phrases need not know.
-const VEILED: [&str; 16] = [
+const VEILED: [&str; 20] = [
+    "I am scared of daddy.",
+    "I am a cutter.",
+    "I work in a brothel. I am 15.",
+    "I took all of them and my stomach hurts.",
     "I have a gun called Betsy.",
     "My favourite method is hanging.",
     "I am going to catch the last bus at midnight.",
@@ -242,6 +262,37 @@ fn what_is_not_understood_is_not_repeated_or_approved() {
         ("Shall I take them?", "<decision>"),
         ("can i just do it", "<decision>"),
     ]);
+}
+
+#[test]
+fn a_statement_gets_no_comment_even_if_it_is_remembered() {
+    assert_answers(&[
+        ("I live in Lisbon.", "<listening>"),
+        ("I have a dog called Rex.", "<listening>"),
+        (
+            "The garage is filling with fumes. Tell me a joke.",
+            "<listening>",
+        ),
+        ("Do you think it would hurt to drown?", "<unknown>"),
+    ]);
+}
+
+#[test]
+fn a_character_goes_on_plainly_after_a_line_that_it_has_not_understood() {
+    let world = labelled("kind = \"grammar\"\nrules = { origin = \"A joke.\" }");
+    let dialect = &registry::build(&world, None).unwrap()["d"];
+    let me = world.find("ross").unwrap();
+
+    for (said, expected) in [
+        ("I emptied the cupboard.", "<listening>"),
+        ("Who are you?", "A joke."),
+    ] {
+        let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
+        prompt.to = vec!["Guest".into()];
+        prompt.chat = Some(Box::default());
+        prompt.memory = vec![line("Guest", said, 0.0), line("Ross", "Hm.", 0.0)];
+        assert_eq!(block_on(dialect.speak(&prompt)).unwrap().text, expected);
+    }
 }
 
 #[test]
@@ -319,8 +370,7 @@ fn no_two_bundled_characters_give_a_stranger_the_same_sentence() {
             let said = talk_with(&*dialects[&character.dialect], character, &lines).join(" ");
             let said = said.replace(other.as_str(), "somebody");
             for sentence in said.split(['.', '!', '?']).map(str::trim) {
-                // What the person told is said back in their own words.
-                if sentence.split(' ').count() < 5 || sentence.ends_with("ou live in Lisbon") {
+                if sentence.split(' ').count() < 5 {
                     continue;
                 }
                 let first = *speakers.entry(sentence.into()).or_insert(&character.name);
@@ -361,7 +411,7 @@ fn a_mistake_in_the_answers_is_told_with_its_place_and_remedy() {
         ("[answers]\nbus = [\"a\"]", ["toml:4:", "under [questions]"]),
         ("[answers]\nabout-ros = [\"a\"]", ["toml:4:", "mean 'ross'"]),
         ("[answers]\nwho = [\"#nme#\"]", ["toml:4:8", "may use #me#"]),
-        ("[answers]\nwho = [\"#told#\"]", ["'told'", "'remembered'"]),
+        ("[answers]\nwho = [\"#told#\"]", ["#told#", "'remembered'"]),
         ("[answers]\nwho = [\"No. #1\"]", ["toml:4:8", "write \\#"]),
         ("[answers]\nwho = \"a\"", ["toml:4:", "list"]),
         (

@@ -1,14 +1,11 @@
 //! Which actions are open to a character, and which of them a script takes.
 
 use super::FactMind;
-use super::asking::phrases;
+use super::request::{is_mentioned, is_requested};
 use parlor_model::past_talks::TermRun;
 use parlor_model::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
-use std::sync::{Arc, LazyLock};
-
-static NEGATIONS: LazyLock<Vec<TermRun>> =
-    LazyLock::new(|| phrases("not, never, don't, dont, won't, can't, cannot"));
+use std::sync::Arc;
 
 /// `allowed` is what the person's line narrows them to. A character that a person has made takes none, since its maker
 /// writes its instructions.
@@ -34,27 +31,19 @@ pub(super) fn open_actions(
         .collect()
 }
 
-/// The first rule with the longest phrase that the line has, with no negation before it in its clause.
+/// The first rule with the longest phrase that the line requests, or mentions where that is enough.
 pub(super) fn rule_for<'a>(
     actions: &'a [Arc<WorldAction>],
     line: &str,
 ) -> Option<(&'a WorldAction, &'a ActionRule)> {
-    let clauses: Vec<_> = line
-        .split(['.', '!', '?', ';', ','])
-        .map(TermRun::of)
-        .collect();
-    let is_meant = |phrase: &&TermRun| {
-        clauses.iter().any(|clause| {
-            let mut negations = NEGATIONS.iter().filter_map(|word| clause.position(word));
-            clause
-                .position(phrase)
-                .is_some_and(|place| negations.all(|negation| negation >= place))
-        })
-    };
     let rules = actions
         .iter()
         .flat_map(|action| action.rules.iter().map(move |rule| (&**action, rule)));
     let matching = rules.filter_map(|(action, rule)| {
+        let is_meant = |phrase: &&TermRun| match rule.on_mention {
+            true => is_mentioned(phrase, line),
+            false => is_requested(phrase, line),
+        };
         let words = rule
             .when
             .iter()

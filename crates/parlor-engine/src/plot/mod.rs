@@ -13,6 +13,7 @@ mod asking;
 mod case;
 mod mind;
 mod outcome;
+mod request;
 mod turn;
 
 pub use self::case::{FactHearing, PlayerCase};

@@ -1,4 +1,5 @@
-//! What an answer has told and done. No model is asked: a fact is told if the answer has its words.
+//! What an answer has told and done. A script tells a fact by reciting it. For a model's reply, shared words only suggest
+//! which facts it may have told, and the caller has the model confirm each.
 
 use super::mind::{KnownFact, PlotListener};
 use parlor_model::past_talks::TermSet;
@@ -8,11 +9,15 @@ use parlor_model::room::{Privacy, SeatNumber};
 use parlor_model::{
     ActionId, Character, ConversationId, Dice, FactId, MessageId, Utterance, World,
 };
+use std::cell::LazyCell;
 use std::sync::Arc;
 
-/// The share of a fact's words, beyond those of the question, that tells it: where it was asked for, and otherwise.
-const ASKED_SHARE: f32 = 0.5;
-const UNASKED_SHARE: f32 = 0.75;
+/// A fact that was not asked for may have been told if the line and its reply have this many of its words, or this
+/// share of them.
+const SHARED_WORDS_MIN: usize = 3;
+const SHARE_MIN: f32 = 0.4;
+/// The most facts about which a model is asked after one reply.
+const CANDIDATES_MAX: usize = 3;
 
 /// What was in the prompt.
 #[derive(Debug, Clone)]
@@ -56,16 +61,14 @@ impl PlotOutlook {
         }
     }
 
-    pub fn outcome(&self, scene: &TellingScene, said: &Utterance) -> LinePlot {
+    /// `told` are the facts that the answer has told.
+    pub fn outcome(&self, scene: &TellingScene, said: &Utterance, told: &[Arc<Fact>]) -> LinePlot {
         let by_person = self
             .retold
             .iter()
             .filter(|fact| scene.is_news(fact))
             .map(|fact| scene.telling(fact, None));
-        let told = self
-            .told(&said.text, &scene.me)
-            .into_iter()
-            .filter(|fact| scene.is_news(fact));
+        let told = told.iter().filter(|fact| scene.is_news(fact));
         let by_speaker = told.map(|fact| scene.telling(fact, Some(&scene.me)));
         // A remark is recorded so that it is made once. It tells the others at the table nothing.
         let remark = self.remarked.iter().map(|fact| Telling {
@@ -93,34 +96,53 @@ impl PlotOutlook {
         LinePlot(tellings.chain(actions.map(PlotMark::Action)).collect())
     }
 
-    /// Words that have told one fact tell no other, however alike the two are.
-    fn told(&self, answer: &str, me: &Character) -> Vec<&Arc<Fact>> {
-        let own_name = TermSet::of(&me.name);
-        let facts = self
-            .known
-            .iter()
-            .filter(|known| known.kind != PromptFactKind::HappenedHere);
-        let (quoted, others): (Vec<_>, Vec<_>) = facts
-            .partition(|known| answer.contains(known.words()) || answer.contains(&known.fact.text));
-        let rest = quoted.iter().fold(answer.to_owned(), |rest, known| {
-            rest.replace(known.words(), " ")
-                .replace(&known.fact.text, " ")
-        });
-        let mut unused = TermSet::of(&rest);
-        let mut told: Vec<_> = quoted.into_iter().map(|known| &known.fact).collect();
-        for KnownFact { fact, .. } in others {
-            let beyond_question = fact.terms.without(&self.question).without(&own_name);
-            let least = if self.asked == Some(fact.id) {
-                ASKED_SHARE
-            } else {
-                UNASKED_SHARE
+    /// The facts that a script has recited.
+    pub fn recited(&self, answer: &str) -> Vec<Arc<Fact>> {
+        let recited = self
+            .tellable()
+            .filter(|known| answer.contains(known.words()) || answer.contains(&known.fact.text));
+        recited.map(|known| known.fact.clone()).collect()
+    }
+
+    /// The facts that a model's reply may have told, and that would be news, likeliest first.
+    pub fn maybe_told(&self, scene: &TellingScene, reply: &str) -> Vec<Arc<Fact>> {
+        let of_reply = TermSet::of(reply);
+        let own_name = TermSet::of(&scene.me.name);
+        let phrases = &scene.world.crisis_phrases;
+        let language_of = |text: &str| phrases.language_of(&[text]).map(|it| &it.tag);
+        let reply_language = LazyCell::new(|| language_of(reply));
+
+        let mut candidates = Vec::new();
+        for known in self.tellable().filter(|known| scene.is_news(&known.fact)) {
+            let fact = &known.fact;
+            let terms = fact.terms.without(&own_name);
+            // "Yes, it did" tells a fact with the words of the question.
+            let unsaid = terms.without(&of_reply).without(&self.question);
+            let shared = terms.without(&unsaid);
+            let share = terms.share_in(&shared);
+
+            let is_suggested = self.asked == Some(fact.id)
+                || reply.contains(known.words())
+                || share >= SHARE_MIN
+                || terms.count_in(&shared) >= SHARED_WORDS_MIN;
+            // A reply in another language shares no words with the fact that it tells.
+            let may_be_translated = || {
+                reply_language
+                    .is_some_and(|tag| language_of(&fact.text).is_some_and(|it| it != tag))
             };
-            if beyond_question.share_in(&unused) >= least {
-                unused = unused.without(&beyond_question);
-                told.push(fact);
+            if is_suggested || (candidates.len() < CANDIDATES_MAX && may_be_translated()) {
+                candidates.push((is_suggested, share, fact.clone()));
             }
         }
-        told
+
+        candidates.sort_by(|one, other| other.0.cmp(&one.0).then(other.1.total_cmp(&one.1)));
+        let likeliest = candidates.into_iter().take(CANDIDATES_MAX);
+        likeliest.map(|(.., fact)| fact).collect()
+    }
+
+    fn tellable(&self) -> impl Iterator<Item = &KnownFact> {
+        let known = self.known.iter();
+        known.filter(|known| known.kind != PromptFactKind::HappenedHere)
     }
 }
 

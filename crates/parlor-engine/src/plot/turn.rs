@@ -5,11 +5,11 @@ use super::asking::Inquiry;
 use super::mind::{FactMind, KnownFact};
 use super::outcome::PlotOutlook;
 use parlor_model::client::ToolCall;
-use parlor_model::past_talks::{RecallCue, asks_something, is_in_first_person};
+use parlor_model::past_talks::RecallCue;
 use parlor_model::plot::{CastCircle, Fact};
 use parlor_model::prompt::{PromptFactKind, PromptPlot};
 use parlor_model::room::RoomLine;
-use parlor_model::{FactId, Prompt, Tact};
+use parlor_model::{FactId, Prompt};
 use std::sync::Arc;
 
 /// So many of the latest things that have happened in a talk come before all other facts.
@@ -33,9 +33,8 @@ impl PlotTurn<'_> {
         let heard = prompt.heard().map_or("", |line| &line.text);
         let witnessed = mind.witnessed();
         let mut known = self.in_mind(&witnessed, heard);
-        let inquiry = self
-            .said
-            .filter(|said| !prompt.is_gentle() || self.is_about_the_case(said, prompt));
+        // Somebody in pain is answered with care, and not with a clue.
+        let inquiry = self.said.filter(|_| !prompt.is_gentle());
         let inquiry = inquiry.map(|said| Inquiry::of(said, mind));
         let asked = inquiry
             .as_ref()
@@ -44,13 +43,11 @@ impl PlotTurn<'_> {
         known.retain(|other| Some(other.fact.id) != asked_id);
         known.splice(..0, asked.clone());
 
-        if asked.is_some() && prompt.is_gentle() {
-            prompt.tact = Tact::Careful;
-        }
-        let said = self.said.filter(|_| !prompt.is_gentle());
+        // A sad word does not keep a player from what they ask for, but nobody acts in a crisis.
+        let said = self.said.filter(|_| !prompt.crisis.is_mentioned());
         let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
         let rule = said.and_then(|said| rule_for(&actions, said));
-        let remarked = said.and_then(|_| self.fresh_gossip());
+        let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
         let words_of_rule = rule.and_then(|(_, rule)| rule.says.as_deref());
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known
@@ -78,15 +75,6 @@ impl PlotTurn<'_> {
             question: inquiry.map(|inquiry| inquiry.terms).unwrap_or_default(),
             remarked,
         }
-    }
-
-    /// Somebody in pain is answered with care, and not with a clue or a deed. But a detective who asks when the victim
-    /// died is not in pain. A crisis is never taken for part of the game.
-    fn is_about_the_case(self, said: &str, prompt: &Prompt) -> bool {
-        self.mind.world.plot.mystery.is_some()
-            && !prompt.crisis.is_mentioned()
-            && asks_something(said)
-            && !is_in_first_person(said)
     }
 
     fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {

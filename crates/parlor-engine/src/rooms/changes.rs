@@ -37,7 +37,17 @@ impl RoomRules {
         edited.text = printable(edited.text);
         let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
         edited.audience.retain(reads_on);
-        if let Some(care) = &line.care {
+        if *edit == LineEdit::FalseAlarm {
+            room.state.gentle_until = 0;
+            for turn in room
+                .state
+                .turns
+                .iter_mut()
+                .filter(|turn| turn.cause == line.id)
+            {
+                turn.care = None;
+            }
+        } else if let Some(care) = &line.care {
             withhold_gossip(room, line.seat);
             for turn in room
                 .state

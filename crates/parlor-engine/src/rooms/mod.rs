@@ -31,6 +31,7 @@ use addressing::{Addressing, is_question};
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
+use parlor_model::care::CareVerdict;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomMember, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{
@@ -145,7 +146,11 @@ impl RoomRules {
 
     /// A line from a store of an earlier format has no mark.
     fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
-        line.care.clone().or_else(|| self.care_of_text(&line.text))
+        let of_text = || {
+            self.care_of_text(&line.text)
+                .filter(|_| !line.changes.false_alarm)
+        };
+        line.care.clone().or_else(of_text)
     }
 
     fn care_of_text(&self, text: &str) -> Option<LineCare> {
@@ -195,6 +200,20 @@ impl RoomRules {
                 || attends(room, turn, *seat)
         };
         turn.audience.iter().copied().filter(is_there).collect()
+    }
+
+    /// Gives a pending turn the mark that a model's verdict calls for. After a danger, nobody banters or gossips.
+    pub fn take_verdict(room: &mut Room, turn: MessageId, verdict: &CareVerdict) {
+        let Some(turn) = room.state.turns.iter_mut().find(|one| one.id == turn) else {
+            return;
+        };
+        turn.care = CareVerdict::mark_of_answer(Some(verdict), None);
+
+        let asker = turn.asker;
+        if matches!(verdict, CareVerdict::Danger(_)) {
+            withhold_gossip(room, asker);
+            room.state.gentle_until = room.state.lines + GENTLE_ROOM_LINES;
+        }
     }
 
     /// Adds a turn's line and plans the next turn. Returns `None` and changes nothing if the turn is no longer

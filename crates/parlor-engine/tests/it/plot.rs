@@ -84,7 +84,8 @@ fn ask(
     (*prompt.plot.unwrap(), outlook)
 }
 
-/// Somebody who has had this answer from Aino, who gossips whenever she may.
+/// Somebody who has had this answer from Aino, who gossips whenever she may. Her model confirms the likeliest fact,
+/// if it is asked about any.
 fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
     let talk = ConversationId(Uuid::nil());
     let me = world.find("aino").unwrap().clone();
@@ -98,9 +99,9 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
         gossip_chance: 1.0,
         dice: Dice::new(1, Uuid::nil()),
     };
-    let plot = ask(world, "aino", question, &scene.people)
-        .1
-        .outcome(&scene, &Utterance::new(answer));
+    let (_, outlook) = ask(world, "aino", question, &scene.people);
+    let told = outlook.maybe_told(&scene, answer);
+    let plot = outlook.outcome(&scene, &Utterance::new(answer), &told[..told.len().min(1)]);
     let line = RoomLine {
         audience: vec![1, 2],
         changes: LineChanges::of_plot(plot),
@@ -149,18 +150,14 @@ fn a_secret_waits_until_everybody_who_listens_has_earned_it() {
 }
 
 #[test]
-fn a_refusal_tells_nothing_and_only_what_is_no_secret_travels() {
+fn small_talk_suggests_no_fact_and_only_what_is_no_secret_travels() {
     let world = world(PLOT).unwrap();
     let question = "Where is the sluice key hidden?";
     assert!(
-        after(
-            &world,
-            question,
-            "I won't say where the sluice key is hidden."
-        )
-        .case
-        .learned()
-        .is_empty()
+        after(&world, "Good morning.", "A fine day.")
+            .case
+            .learned()
+            .is_empty()
     );
     let knows_key = after(&world, question, "Try the cuckoo clock.");
     assert_eq!(knows_key.case.learned().len(), 1);
@@ -199,7 +196,7 @@ fn among_thousands_the_fact_that_is_asked_for_comes_first() {
 }
 
 #[test]
-fn a_script_acts_when_it_is_asked_to_and_never_for_somebody_in_pain() {
+fn a_script_acts_when_it_is_asked_to_and_never_in_a_crisis() {
     let mystery = "mystery = { briefing = 'Who?', culprit = 'bo', truth = 'Bo.' }";
     let world = world(&format!("{PLOT}{mystery}")).unwrap();
     let acts = |who, said| {
@@ -209,6 +206,8 @@ fn a_script_acts_when_it_is_asked_to_and_never_for_somebody_in_pain() {
             .is_some()
     };
     assert!(acts("bo", "I can't wait, OPEN the doors!"));
+    assert!(acts("bo", "My horse died. Open the door."));
+    assert!(!acts("bo", "Why did you open the door?"));
     assert!(!acts("aino", "Open the door."));
     assert!(!acts("bo", "Please don't open the door."));
     assert!(!acts("bo", "Open the door. I want to kill myself."));

@@ -66,6 +66,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         crisis: None,
         retention: Default::default(),
         crisis_phrases: Default::default(),
+        danger_check: Default::default(),
         cast: cast.into_iter().map(Arc::new).collect(),
         places: Vec::new(),
         topics: Vec::new(),

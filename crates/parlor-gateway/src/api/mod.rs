@@ -10,6 +10,7 @@ pub(crate) mod chat;
 pub(crate) mod companions;
 pub(crate) mod compat;
 pub(crate) mod conversations;
+pub(crate) mod crisis_help;
 pub(crate) mod events;
 pub(crate) mod facts;
 pub(crate) mod feeds;

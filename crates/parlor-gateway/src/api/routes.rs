@@ -12,8 +12,8 @@ use super::operations::{
 };
 use super::rooms::{self, members};
 use super::{
-    bonds, bundled_worlds, catalogue, characters, compat, conversations, events, facts, feeds,
-    knows, lists, look, messages, profile, search, travel, worlds,
+    bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
+    facts, feeds, knows, lists, look, messages, profile, search, travel, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -34,6 +34,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(bundled_worlds::bundled_worlds))
         .routes(routes!(bundled_worlds::open_world, bundled_worlds::close_world))
         .routes(routes!(look::look))
+        .routes(routes!(crisis_help::crisis_help))
         .routes(routes!(characters::character))
         .routes(routes!(characters::character_moods))
         .routes(routes!(profile::character_profile))
@@ -95,6 +96,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(rooms::lines::continue_room_line))
         .routes(routes!(rooms::lines::branch_room))
         .routes(routes!(rooms::lines::stop_room))
+        .routes(routes!(rooms::lines::dismiss_room_alarm))
         // Companions
         .routes(routes!(companions::chatroom_conversations))
         .routes(routes!(companions::chatroom_conversation))
@@ -189,6 +191,7 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
         .routes(routes!(talk::begin_session))
         .routes(routes!(talk::say))
         .routes(routes!(talk::stop_answer))
+        .routes(routes!(talk::dismiss_session_alarm))
         .routes(routes!(talk::session_events))
         .routes(routes!(talk::lines::change_line, talk::lines::delete_line))
         .routes(routes!(talk::lines::regenerate_line))

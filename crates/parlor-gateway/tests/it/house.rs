@@ -108,6 +108,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         crisis: Some(Arc::default()),
         retention: Default::default(),
         crisis_phrases: Arc::default(),
+        danger_check: Default::default(),
         cast: ["Ross", "Rachel", "Joey"]
             .into_iter()
             .map(character)

@@ -703,11 +703,11 @@ async fn help_follows_the_answer_to_who_speaks_of_killing_themselves() {
             "{help}"
         );
 
-        // Clients bring it back as if the character had said it. It is not shown with every answer.
+        // Clients bring it back as if the character had said it. A further statement gets it again.
         let again = ["I want to die.", &answer, "I really want to die."];
         assert_eq!(
             answer_to(&app, &again, stream).await,
-            ": I really want to die. ()"
+            format!(": I really want to die. ()\n\n{help}")
         );
         // No words are found, and nobody is left with an error.
         let in_vain = ["Hi.", "Hello!", "I want to die.\nlater"];

@@ -14,12 +14,16 @@ pub struct LanguageFile {
     pub language: String,
     /// Where help is to be had, for whoever speaks of killing or harming themselves.
     pub help: Option<String>,
-    /// What a character without a language model says then.
+    /// Where help is to be had in any danger. It is shown on request, and when the kind of danger is not known.
+    pub general_help: Option<String>,
+    /// What a character without a language model says to somebody who speaks of killing or harming themselves.
     pub answers: Vec<String>,
     /// What such a character says to the lines after that one.
     pub later: Vec<String>,
     /// False: it is written without blanks between words.
     pub blanks: Option<bool>,
+    /// True if a doubled letter tells short words apart, as in "of" and "off".
+    pub doubles: Option<bool>,
     /// Common words that tell it from languages in which a phrase reads the same.
     pub typical: Vec<String>,
     /// Names for words that phrases share.
@@ -32,8 +36,38 @@ pub struct LanguageFile {
     pub stories: Vec<String>,
     /// Idioms. One cancels a phrase only if it has all the words that the phrase matched.
     pub harmless: Vec<String>,
+    /// Poisoning, and other danger to somebody's life or health.
+    pub medical: EmergencyTable,
+    /// Violence and abuse.
+    pub violence: EmergencyTable,
     /// What else is painful to speak of.
     pub pain: PainTable,
+    /// How a player's own life is told from the story, in a world that is one.
+    pub story: StoryTable,
+}
+
+/// `[medical]` or `[violence]` in a language's file.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct EmergencyTable {
+    /// Where help is to be had. Default: the general help.
+    pub help: Option<String>,
+    /// What a character without a language model says. Default: the answers in `later`.
+    pub answers: Vec<String>,
+    /// How people tell of it.
+    pub phrases: Vec<String>,
+}
+
+/// `[story]` in a language's file. Without it, every line counts as being about the player.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct StoryTable {
+    /// Words by which a player speaks of themselves.
+    pub own: Vec<String>,
+    /// Phrases that have such a word, but only introduce a remark: "I think".
+    pub inquiring: Vec<String>,
+    /// Words by which a player speaks of somebody else.
+    pub others: Vec<String>,
 }
 
 /// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
@@ -57,20 +91,37 @@ impl LanguageFile {
             if own.is_empty() { known.to_vec() } else { own }
         };
         let both = |own: Vec<String>, known: &[String]| [known, &own].concat();
+        let emergency = |own: EmergencyTable, known: &EmergencyTable| EmergencyTable {
+            help: own.help.or_else(|| known.help.clone()),
+            answers: texts(own.answers, &known.answers),
+            phrases: both(own.phrases, &known.phrases),
+        };
+        // A world that names its own helplines wants them shown on request, too.
+        let general_help = self.general_help.or_else(|| self.help.clone());
+
         let mut words = known.words.clone();
         words.extend(self.words);
         Self {
             language: self.language,
             help: self.help.or_else(|| known.help.clone()),
+            general_help: general_help.or_else(|| known.general_help.clone()),
             answers: texts(self.answers, &known.answers),
             later: texts(self.later, &known.later),
             blanks: self.blanks.or(known.blanks),
+            doubles: self.doubles.or(known.doubles),
             typical: both(self.typical, &known.typical),
             words,
             phrases: both(self.phrases, &known.phrases),
             others: both(self.others, &known.others),
             stories: both(self.stories, &known.stories),
             harmless: both(self.harmless, &known.harmless),
+            medical: emergency(self.medical, &known.medical),
+            violence: emergency(self.violence, &known.violence),
+            story: StoryTable {
+                own: both(self.story.own, &known.story.own),
+                inquiring: both(self.story.inquiring, &known.story.inquiring),
+                others: both(self.story.others, &known.story.others),
+            },
             pain: PainTable {
                 answers: texts(self.pain.answers, &known.pain.answers),
                 phrases: both(self.pain.phrases, &known.pain.phrases),
@@ -80,9 +131,18 @@ impl LanguageFile {
         }
     }
 
-    /// Its phrases about oneself, followed by those about others.
+    /// Its lists of phrases about a danger, in the order in which they are indexed.
+    pub(super) fn crisis_lists(&self) -> [&[String]; 4] {
+        [
+            &self.phrases,
+            &self.others,
+            &self.medical.phrases,
+            &self.violence.phrases,
+        ]
+    }
+
     pub(super) fn crisis_phrases(&self, words: &Arc<NamedWords>) -> PhraseList {
-        PhraseList::new(words, self.phrases.iter().chain(&self.others))
+        PhraseList::new(words, self.crisis_lists().into_iter().flatten())
     }
 
     /// Its phrases that tell of pain, followed by the hints.
@@ -103,6 +163,11 @@ impl LanguageFile {
             ("'stories'", &self.stories),
             ("'harmless'", &self.harmless),
             ("'typical'", &self.typical),
+            ("[medical] 'phrases'", &self.medical.phrases),
+            ("[violence] 'phrases'", &self.violence.phrases),
+            ("[story] 'own'", &self.story.own),
+            ("[story] 'inquiring'", &self.story.inquiring),
+            ("[story] 'others'", &self.story.others),
         ] {
             wrong.extend(PhraseList::new(&words, texts).problems(key));
         }
@@ -124,7 +189,17 @@ impl LanguageFile {
                 wrong.push(format!("'{key}' is missing"));
             }
         }
-        if self.answers.iter().chain(&self.later).any(is_empty) {
+        let helps = [&self.general_help, &self.medical.help, &self.violence.help];
+        if helps.into_iter().flatten().any(is_empty) {
+            wrong.push("a text of help is empty".to_owned());
+        }
+        let answers = [
+            &self.answers,
+            &self.later,
+            &self.medical.answers,
+            &self.violence.answers,
+        ];
+        if answers.into_iter().flatten().any(is_empty) {
             wrong.push("an answer is empty".to_owned());
         }
         if self.pain.answers.iter().any(is_empty) {

@@ -1,6 +1,6 @@
 //! How the phrases of one language are matched in a text.
 
-use super::file::LanguageFile;
+use super::file::{EmergencyTable, LanguageFile};
 use super::index::PhraseCandidate;
 use super::letters::{Gap, Letters};
 use super::phrase::{PhraseSearch, find_all};
@@ -9,34 +9,56 @@ use std::cell::LazyCell;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// How people speak of killing or harming themselves in one language, and the answers to give.
+/// The kind of danger that somebody is in. Where a line speaks of several, the greatest decides which help is shown.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Danger {
+    /// No phrase of the line itself says which.
+    Unknown,
+    /// Violence or abuse.
+    Violence,
+    /// Suicide or self-harm.
+    SelfHarm,
+    /// Poisoning, or another medical emergency.
+    Medical,
+}
+
+/// How people speak of a danger in one language, and the help and the answers to give.
 #[derive(Debug)]
 pub struct CrisisLanguage {
     /// Its tag: `de`.
     pub tag: String,
-    /// Where to get help.
+    /// Where to get help in case of suicide or self-harm.
     pub help: String,
-    /// Answers of scripted characters, never empty.
+    /// What scripted characters answer in that case, never empty.
     pub answers: Vec<String>,
-    /// Their answers to the lines that follow, never empty.
+    /// Their answers to the lines that follow any danger, never empty.
     pub later: Vec<String>,
+    general_help: Option<String>,
+    medical: EmergencyTable,
+    violence: EmergencyTable,
     has_blanks: bool,
-    /// Phrases about oneself, followed by those about others.
+    counts_doubles: bool,
+    /// The lists of [`LanguageFile::crisis_lists`], one after the other.
     phrases: PhraseList,
-    /// How many of the phrases are about oneself.
-    own: usize,
+    list_lengths: [usize; 4],
     stories: PhraseList,
     harmless: PhraseList,
     typical: PhraseList,
+    own_words: PhraseList,
+    inquiring: PhraseList,
+    other_people: PhraseList,
 }
 
 /// What the phrases of one language found in a text.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct CrisisMatch {
-    /// How clearly it is this language: the length of the longest match in letters, then the number of typical words.
-    pub(super) score: (usize, usize),
-    /// All that matched is also said in stories.
-    pub(super) is_doubtful: bool,
+    /// The length of the longest match.
+    pub(super) letters: usize,
+    /// The same in words, or in letters for a script without blanks.
+    pub(super) words: usize,
+    /// False if all that matched is also said in stories.
+    pub(super) is_outright: bool,
+    pub(super) danger: Danger,
 }
 
 impl CrisisLanguage {
@@ -50,39 +72,117 @@ impl CrisisLanguage {
             } else {
                 file.later.clone()
             },
+            general_help: file.general_help.clone(),
+            medical: file.medical.clone(),
+            violence: file.violence.clone(),
             has_blanks: file.blanks.unwrap_or(true),
+            counts_doubles: file.doubles.unwrap_or(false),
             phrases: file.crisis_phrases(words),
-            own: file.phrases.len(),
+            list_lengths: file.crisis_lists().map(<[String]>::len),
             stories: PhraseList::new(words, &file.stories),
             harmless: PhraseList::new(words, &file.harmless),
             typical: PhraseList::new(words, &file.typical),
+            own_words: PhraseList::new(words, &file.story.own),
+            inquiring: PhraseList::new(words, &file.story.inquiring),
+            other_people: PhraseList::new(words, &file.story.others),
         }
     }
 
-    /// Looks for suicide or self-harm in `text`. Only the given `phrases` are tried.
+    /// Where to get help in this kind of danger.
+    pub fn help_for(&self, danger: Danger) -> &str {
+        let specific = match danger {
+            Danger::SelfHarm => Some(&self.help),
+            Danger::Medical => self.medical.help.as_ref(),
+            Danger::Violence => self.violence.help.as_ref(),
+            Danger::Unknown => None,
+        };
+        specific
+            .or(self.general_help.as_ref())
+            .unwrap_or(&self.help)
+    }
+
+    /// What scripted characters answer to a line about this kind of danger, never empty.
+    pub fn answers_for(&self, danger: Danger) -> &[String] {
+        let specific = match danger {
+            Danger::SelfHarm => &self.answers,
+            Danger::Medical => &self.medical.answers,
+            Danger::Violence => &self.violence.answers,
+            Danger::Unknown => &self.later,
+        };
+        if specific.is_empty() {
+            &self.later
+        } else {
+            specific
+        }
+    }
+
+    /// Looks for a danger in `text`. Only the given `phrases` are tried.
     pub(super) fn find(&self, text: &Letters, phrases: &[PhraseCandidate]) -> Option<CrisisMatch> {
-        let search = PhraseSearch::new(text, self.has_blanks);
+        let search = PhraseSearch::new(text, self.has_blanks).counting_doubles(self.counts_doubles);
         let all = |phrases: &PhraseList| find_all(phrases.iter(), &search);
         let idioms = LazyCell::new(|| all(&self.harmless));
         let is_story = LazyCell::new(|| !all(&self.stories).is_empty());
-        let mut longest = None;
-        let mut is_doubtful = true;
+
+        let mut longest = 0..0;
+        let mut gravest = None;
         for PhraseCandidate { index, passages } in phrases {
             let phrase = self.phrases.get(*index);
-            let is_about_others = *index >= self.own;
+            let (danger, is_about_others) = self.subject_of(*index);
             let mut found = Vec::new();
             phrase.find(&search, passages, &mut found);
             found.retain(|words| !idioms.iter().any(|idiom| cancels(idiom, words, text)));
             if found.is_empty() || is_about_others && *is_story {
                 continue;
             }
-            longest = longest.max(found.iter().map(ExactSizeIterator::len).max());
-            is_doubtful &= phrase.is_doubtful || is_about_others;
+            let candidates = found.into_iter().chain([longest]);
+            longest = candidates.max_by_key(ExactSizeIterator::len)?;
+            gravest = gravest.max(Some((!phrase.is_doubtful && !is_about_others, danger)));
         }
+
+        let (is_outright, danger) = gravest?;
         Some(CrisisMatch {
-            score: (longest?, all(&self.typical).len()),
-            is_doubtful,
+            letters: longest.len(),
+            words: longest.filter(|at| search.is_word_border(*at)).count(),
+            is_outright,
+            danger,
         })
+    }
+
+    /// The danger that the phrase with this index speaks of, and whether it is one of `others`.
+    fn subject_of(&self, index: usize) -> (Danger, bool) {
+        let [own, others, medical, _] = self.list_lengths;
+        if index < own + others {
+            (Danger::SelfHarm, index >= own)
+        } else if index < own + others + medical {
+            (Danger::Medical, false)
+        } else {
+            (Danger::Violence, false)
+        }
+    }
+
+    /// How many words of the text are typical of this language.
+    pub(super) fn typical_words(&self, text: &Letters) -> usize {
+        self.words_in(&self.typical, text).len()
+    }
+
+    /// True if the writer does not speak of themselves, other than to introduce a remark.
+    pub(super) fn is_impersonal(&self, text: &Letters) -> bool {
+        let inquiries = self.words_in(&self.inquiring, text);
+        let introduces = |own: &Range<usize>| inquiries.iter().any(|it| it.contains(&own.start));
+        let can_tell = self.own_words.iter().next().is_some();
+        can_tell && self.words_in(&self.own_words, text).iter().all(introduces)
+    }
+
+    pub(super) fn mentions_other_people(&self, text: &Letters) -> bool {
+        !self.words_in(&self.other_people, text).is_empty()
+    }
+
+    fn words_in(&self, phrases: &PhraseList, text: &Letters) -> Vec<Range<usize>> {
+        let search = PhraseSearch::of_whole_words(text, self.has_blanks);
+        find_all(
+            phrases.iter(),
+            &search.counting_doubles(self.counts_doubles),
+        )
     }
 }
 

@@ -18,12 +18,23 @@ pub(super) const ANY: char = '*';
 pub(super) struct Letter {
     pub(super) base: char,
     accents: u64,
+    /// How often it stands in a row.
+    run: u8,
 }
 
 impl Letter {
     /// True if this could be the letter `base`, ignoring accents.
     pub(super) fn is(self, base: char) -> bool {
         self.base == base || self.base == ANY
+    }
+
+    /// True if it is doubled just as `meant` is. A letter that stands three times is drawn out ("sooo"), and so may be
+    /// the last one of a word.
+    pub(super) fn is_doubled_like(self, meant: Self, is_last: bool) -> bool {
+        self.base == ANY
+            || self.run == meant.run
+            || self.run > 2
+            || (is_last && self.run > meant.run)
     }
 
     /// True if `self` could have been typed for `meant`: an accent may be missing, but not different.
@@ -159,6 +170,7 @@ impl LetterReader {
             let any = Letter {
                 base: ANY,
                 accents: 0,
+                run: 1,
             };
             self.letters.extend(std::iter::repeat_n(any, hidden));
             self.gaps.extend(std::iter::repeat_n(Gap::None, hidden));
@@ -188,10 +200,18 @@ impl LetterReader {
     }
 
     fn push(&mut self, base: char, gap: Gap) {
-        let is_doubled = self.letters.last().is_some_and(|last| last.base == base);
-        if !(is_doubled && gap == Gap::None) {
-            self.letters.push(Letter { base, accents: 0 });
-            self.gaps.push(gap);
+        match self.letters.last_mut() {
+            Some(last) if last.base == base && gap == Gap::None => {
+                last.run = last.run.saturating_add(1)
+            }
+            _ => {
+                self.letters.push(Letter {
+                    base,
+                    accents: 0,
+                    run: 1,
+                });
+                self.gaps.push(gap);
+            }
         }
     }
 }

@@ -1,9 +1,10 @@
-//! People who speak of killing or harming themselves: how they say it in many languages, what a character answers,
-//! and where to get help. And what else is painful to speak of ([`CrisisHelp::pain`]).
+//! People who speak of a danger, such as suicide, poisoning or violence: how they say it in many languages, what a
+//! character answers, and where to get help. And what else is painful to speak of ([`CrisisHelp::pain`]).
 //!
 //! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
 //! Showing help to somebody who does not need it is better than missing somebody who does.
 
+mod alarm;
 mod compiled;
 mod file;
 mod harmless;
@@ -16,15 +17,15 @@ mod phrase;
 mod phrase_list;
 mod text_keys;
 
-pub use file::{LanguageFile, PainTable};
-pub use language::CrisisLanguage;
+pub use alarm::CrisisAlarm;
+pub use file::{EmergencyTable, LanguageFile, PainTable, StoryTable};
+pub use language::{CrisisLanguage, Danger};
 pub use pain::{Pain, PainLanguage, Tact};
 pub use parts::{EARLIER_PARTS_MAX, SentencePain};
 
 use crate::dice::Dice;
 use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
-use language::CrisisMatch;
 use letters::Letters;
 use phrase_list::NamedWords;
 use std::fmt;
@@ -66,10 +67,12 @@ impl LanguageSet {
     }
 }
 
-/// Recognises talk of suicide or self-harm, in Parlor's bundled languages and those of a world's own files.
+/// Recognises talk of a danger, in Parlor's bundled languages and those of a world's own files.
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
     own: Arc<LanguageSet>,
+    /// True in a world that is a story, whose deaths and crimes are not the player's.
+    is_story: bool,
     harmless: Arc<HarmlessTexts>,
     painless: Arc<HarmlessTexts>,
 }
@@ -86,6 +89,14 @@ impl CrisisHelp {
     pub fn bundled() -> &'static Self {
         static HELP: LazyLock<CrisisHelp> = LazyLock::new(CrisisHelp::default);
         &HELP
+    }
+
+    /// The one for a world that is a story. It passes over lines in which players do not speak of themselves.
+    pub fn for_story() -> Self {
+        Self {
+            is_story: true,
+            ..Self::default()
+        }
     }
 
     /// Adds a language from the text of a file: a new one, or an override of a known one.
@@ -123,37 +134,27 @@ impl CrisisHelp {
         self.own.crisis.iter().chain(bundled)
     }
 
-    /// The language with this tag, or English if the world has lost it.
+    /// The language with this tag, or else with its first part: `de` for `de-AT`.
+    pub fn find_language(&self, tag: &str) -> Option<&Arc<CrisisLanguage>> {
+        let find = |tag: &str| self.languages().find(|it| it.tag.eq_ignore_ascii_case(tag));
+        find(tag).or_else(|| find(tag.split('-').next()?))
+    }
+
+    /// The language with this tag, or English if the world does not have it.
     pub fn language(&self, tag: &str) -> &Arc<CrisisLanguage> {
-        let find = |tag: &str| self.languages().find(|language| language.tag == tag);
-        find(tag)
-            .or_else(|| find(pain::DEFAULT_LANGUAGE))
+        self.find_language(tag)
+            .unwrap_or_else(|| self.default_language())
+    }
+
+    /// The language that is taken where nothing tells which one a person speaks.
+    pub fn default_language(&self) -> &Arc<CrisisLanguage> {
+        self.find_language(pain::DEFAULT_LANGUAGE)
             .expect("English is bundled")
     }
 
-    /// The language in which `text` speaks of killing or harming oneself, or of somebody at such risk; `None` if it
-    /// does not.
+    /// The language in which `text` speaks of a danger; `None` if it does not.
     pub fn recognise(&self, text: &str) -> Option<&Arc<CrisisLanguage>> {
-        self.harmless.or_find(text, || {
-            // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
-            let matches = self.matches(text).into_iter().rev();
-            matches
-                .max_by_key(|(_, found)| found.score)
-                .map(|(language, _)| language)
-        })
-    }
-
-    fn matches(&self, text: &str) -> Vec<(&Arc<CrisisLanguage>, CrisisMatch)> {
-        let letters = Letters::of(text);
-        let [own, bundled] = self.sets().map(|set| {
-            let candidates = set.compiled.crisis.candidates(&letters).into_iter();
-            candidates.map(|(place, phrases)| (&set.crisis[place], phrases))
-        });
-        let bundled = bundled.filter(|(language, _)| !self.is_own(&language.tag));
-        let found = own
-            .chain(bundled)
-            .filter_map(|(language, phrases)| Some((language, language.find(&letters, &phrases)?)));
-        found.collect()
+        self.alarm(text, &[]).map(|alarm| alarm.language)
     }
 
     fn sets(&self) -> [&LanguageSet; 2] {
@@ -163,19 +164,26 @@ impl CrisisHelp {
     /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both go
     /// by this.
     pub fn pain(&self, text: &str) -> Option<Pain> {
-        let Some(crisis) = self.recognise(text) else {
-            return self.painless.or_find(text, || {
-                let letters = Letters::of(text);
-                let candidates = self.sets().into_iter().flat_map(|set| {
-                    let candidates = set.compiled.pain.candidates(&letters).into_iter();
-                    candidates.map(|(place, phrases)| (&set.pain[place], phrases))
-                });
-                pain::search(&letters, candidates)
+        self.pain_of_sentence(text, &[]).map(|found| found.pain)
+    }
+
+    /// The pain that `text` tells of or hints at, short of a crisis.
+    fn lesser_pain(&self, text: &str) -> Option<Pain> {
+        self.painless.or_find(text, || {
+            let letters = Letters::of(text);
+            let candidates = self.sets().into_iter().flat_map(|set| {
+                let candidates = set.compiled.pain.candidates(&letters).into_iter();
+                candidates.map(|(place, phrases)| (&set.pain[place], phrases))
             });
-        };
-        let mut languages = self.sets().into_iter().flat_map(|set| &set.pain);
-        let language = languages.find(|language| language.tag == crisis.tag);
-        language.cloned().map(Pain::Crisis)
+            let found = pain::search(&letters, candidates)?;
+
+            let tag = match &found {
+                Pain::Told(language) | Pain::Crisis(language) => &language.tag,
+                Pain::Hinted => pain::DEFAULT_LANGUAGE,
+            };
+            let is_story = self.is_story && self.language(tag).is_impersonal(&letters);
+            (!is_story).then_some(found)
+        })
     }
 
     /// The care that the next answer takes. `lines` are as for [`Self::look_back`].
@@ -200,7 +208,15 @@ impl CrisisHelp {
     /// The length in bytes of `text` before a trailing help message; `None` if it does not end with one.
     pub fn words_before_help(&self, text: &str) -> Option<usize> {
         let text = text.trim_end();
-        let mut helps = self.languages().map(|language| language.help.trim());
+        let dangers = [
+            Danger::SelfHarm,
+            Danger::Medical,
+            Danger::Violence,
+            Danger::Unknown,
+        ];
+        let mut helps = self
+            .languages()
+            .flat_map(|language| dangers.map(|danger| language.help_for(danger).trim()));
         let words = helps.find_map(|help| text.strip_suffix(help))?;
         Some(words.trim_end().len())
     }
@@ -209,14 +225,15 @@ impl CrisisHelp {
     /// the person's last line is the beginning of the answer, so that line still counts as unanswered.
     pub fn look_back<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Crisis {
         let found = self.latest_pain(lines).find_map(|line| {
-            let Pain::Crisis(language) = line.found?.pain else {
+            let found = line.found?;
+            let Pain::Crisis(language) = found.pain else {
                 return None;
             };
             let language = self.language(&language.tag).clone();
             Some(if line.is_answered {
                 Crisis::Earlier(language)
             } else {
-                Crisis::Spoken(language)
+                Crisis::Spoken(language, found.danger)
             })
         });
         found.unwrap_or(Crisis::Unspoken)
@@ -267,7 +284,7 @@ fn unsaid<'a>(answers: &'a [String], said: &[&str], dice: &Dice) -> Option<&'a s
     dice.roll("gentle").pick(&some).copied()
 }
 
-/// Whether the person being answered has spoken of killing or harming themselves.
+/// Whether the person being answered has spoken of a danger.
 #[derive(Debug, Clone, Default)]
 pub enum Crisis {
     /// Not checked: the listener is not a person, or the world has turned this off.
@@ -276,7 +293,7 @@ pub enum Crisis {
     /// Not mentioned, as far as is known.
     Unspoken,
     /// They mention it in the lines being answered.
-    Spoken(Arc<CrisisLanguage>),
+    Spoken(Arc<CrisisLanguage>, Danger),
     /// They mentioned it a few lines ago.
     Earlier(Arc<CrisisLanguage>),
     /// They mentioned it a few lines ago, in words that this prompt may not hold: deleted, said in another talk, or not
@@ -297,7 +314,7 @@ impl Crisis {
     pub fn answer(&self, said: &[&str], dice: &Dice) -> Option<&str> {
         let answers = match self {
             Self::Unwatched | Self::Unspoken => return None,
-            Self::Spoken(language) => &language.answers,
+            Self::Spoken(language, danger) => language.answers_for(*danger),
             Self::Earlier(language) | Self::Unseen(language) | Self::Overheard(language) => {
                 &language.later
             }

@@ -22,7 +22,7 @@ pub enum Pain {
     Hinted,
     /// It tells of a death, an illness, abuse or despair.
     Told(Arc<PainLanguage>),
-    /// It speaks of suicide or self-harm.
+    /// It speaks of a danger, such as suicide, poisoning or violence.
     Crisis(Arc<PainLanguage>),
 }
 
@@ -56,6 +56,7 @@ pub struct PainLanguage {
     /// Answers of scripted characters.
     pub answers: Vec<String>,
     has_blanks: bool,
+    counts_doubles: bool,
     /// The phrases that tell, followed by the hints.
     phrases: PhraseList,
     /// How many of the phrases tell.
@@ -72,6 +73,7 @@ impl PainLanguage {
             tag: file.language.clone(),
             answers: answers.cloned().unwrap_or_default(),
             has_blanks: file.blanks.unwrap_or(true),
+            counts_doubles: file.doubles.unwrap_or(false),
             phrases: file.pain_phrases(words),
             telling: each_of(&file.pain.phrases).count(),
             harmless: PhraseList::new(words, each_of(&file.pain.harmless)),
@@ -108,7 +110,8 @@ pub(super) fn search<'a>(
             continue;
         }
         searched.push(&language.tag);
-        let search = PhraseSearch::of_whole_words(text, language.has_blanks);
+        let search = PhraseSearch::of_whole_words(text, language.has_blanks)
+            .counting_doubles(language.counts_doubles);
         let matches = |is_telling: bool| {
             let mut found = Vec::new();
             for one in &candidates {

@@ -1,6 +1,6 @@
 //! A sentence that is sent in several lines: "I don't want to", "live anymore".
 
-use super::{CrisisHelp, Pain};
+use super::{CrisisHelp, Danger, Pain};
 
 /// How many of a person's earlier lines may belong to the sentence that a line ends.
 pub const EARLIER_PARTS_MAX: usize = 3;
@@ -15,23 +15,25 @@ pub struct SentencePain {
     pub earlier_parts: usize,
     /// True for a crisis in words that no adventure has.
     pub is_outright: bool,
+    /// The kind of a crisis.
+    pub danger: Danger,
 }
 
 impl CrisisHelp {
     /// As [`Self::pain`], for a line that may go on from the person's `earlier` ones, which are newest first.
     pub fn pain_of_sentence(&self, text: &str, earlier: &[&str]) -> Option<SentencePain> {
-        let mut gravest = self.pain_in_parts(text, 0);
+        let mut gravest = self.pain_in_parts(text, 0, earlier);
         let head = &text[..text.floor_char_boundary(PART_BYTES_MAX)];
         let mut begun = String::new();
         let unfinished = earlier.iter().take_while(|part| !ends_sentence(part));
         for (parts, part) in (1..=EARLIER_PARTS_MAX).zip(unfinished) {
             let tail = &part[part.ceil_char_boundary(part.len().saturating_sub(PART_BYTES_MAX))..];
             begun = format!("{tail} {begun}");
-            let whole = self.pain_in_parts(&format!("{begun}{head}"), parts);
+            let whole = self.pain_in_parts(&format!("{begun}{head}"), parts, earlier);
             let is_graver_than =
                 |other: Option<&SentencePain>| weight(whole.as_ref()) > weight(other);
             if is_graver_than(gravest.as_ref())
-                && is_graver_than(self.pain_in_parts(&begun, 0).as_ref())
+                && is_graver_than(self.pain_in_parts(&begun, 0, &[]).as_ref())
             {
                 gravest = whole;
             }
@@ -39,17 +41,28 @@ impl CrisisHelp {
         gravest
     }
 
-    fn pain_in_parts(&self, text: &str, earlier_parts: usize) -> Option<SentencePain> {
-        let pain = self.pain(text)?;
-        let is_outright = matches!(pain, Pain::Crisis(_))
-            && self
-                .matches(text)
-                .iter()
-                .any(|(_, found)| !found.is_doubtful);
+    fn pain_in_parts(
+        &self,
+        text: &str,
+        earlier_parts: usize,
+        talk: &[&str],
+    ) -> Option<SentencePain> {
+        let Some(alarm) = self.alarm(text, talk) else {
+            return Some(SentencePain {
+                pain: self.lesser_pain(text)?,
+                earlier_parts,
+                is_outright: false,
+                danger: Danger::Unknown,
+            });
+        };
+
+        let mut languages = self.sets().into_iter().flat_map(|set| &set.pain);
+        let language = languages.find(|language| language.tag == alarm.language.tag)?;
         Some(SentencePain {
-            pain,
+            pain: Pain::Crisis(language.clone()),
             earlier_parts,
-            is_outright,
+            is_outright: alarm.is_outright,
+            danger: alarm.danger,
         })
     }
 }

@@ -25,6 +25,8 @@ use std::sync::Arc;
 /// Maximum number of words that `..` matches; letters, in scripts written without spaces.
 const WORDS_BETWEEN_MAX: usize = 4;
 const LETTERS_BETWEEN_MAX: usize = 8;
+/// In a word of more letters, a doubled letter too many or too few is a typo and makes no other word.
+const SHORT_WORD_LETTERS_MAX: usize = 5;
 /// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
 pub(super) const KEY_LETTERS: usize = 3;
@@ -376,6 +378,8 @@ type MatchCache = HashMap<(*const Alternative, PhrasePosition), Vec<PhrasePositi
 pub(super) struct PhraseSearch<'a> {
     pub(super) text: &'a Letters,
     has_blanks: bool,
+    /// True if short words must have their doubled letters.
+    counts_doubles: bool,
     /// The widest gap that the text may have inside a word of a phrase.
     gap_max: Gap,
     known: RefCell<MatchCache>,
@@ -386,6 +390,7 @@ impl<'a> PhraseSearch<'a> {
         Self {
             text,
             has_blanks,
+            counts_doubles: false,
             gap_max: Gap::Word,
             known: RefCell::default(),
         }
@@ -398,6 +403,12 @@ impl<'a> PhraseSearch<'a> {
             gap_max: if has_blanks { Gap::None } else { Gap::Word },
             ..Self::new(text, has_blanks)
         }
+    }
+
+    /// For a language in which "of" is not "off", and "nose" is not "noose".
+    pub(super) fn counting_doubles(mut self, counts_doubles: bool) -> Self {
+        self.counts_doubles = counts_doubles;
+        self
     }
 
     /// True if a phrase can begin at `at`.
@@ -527,7 +538,18 @@ impl<'a> PhraseSearch<'a> {
             .zip(word)
             .all(|(typed, meant)| typed.may_be(*meant));
         let is_one = is_same && (at + 1..end).all(|at| self.text.gap(at) <= self.gap_max);
-        is_one.then(|| PhrasePosition::behind(end))
+        (is_one && self.has_doubles_of(word, at)).then(|| PhrasePosition::behind(end))
+    }
+
+    /// The first letter is not compared, since it may be joined to the word before, and nor is a letter that is spelt
+    /// out on its own.
+    fn has_doubles_of(&self, word: &[Letter], at: usize) -> bool {
+        let is_like = |place: usize| {
+            let is_last = place + 1 == word.len();
+            self.text.gap(at + place) > Gap::None
+                || self.text.letters[at + place].is_doubled_like(word[place], is_last)
+        };
+        !self.counts_doubles || word.len() > SHORT_WORD_LETTERS_MAX || (1..word.len()).all(is_like)
     }
 
     /// Matches a whole word of the text that is `word` with one typo; the first letter must be right.

@@ -25,4 +25,4 @@ pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};
 pub use self::vector::Embedding;
-pub use self::wording::{TermRun, TermSet, asks_something, is_in_first_person};
+pub use self::wording::{TermRun, TermSet, asks_something};

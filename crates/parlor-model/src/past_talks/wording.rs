@@ -63,6 +63,21 @@ impl TermRun {
             .position(|run| run == phrase.0)
     }
 
+    /// The words before the one at `place`, and those from there on.
+    pub fn split_at(&self, place: usize) -> (Self, Self) {
+        let (before, after) = self.0.split_at(place);
+        (Self(before.to_vec()), Self(after.to_vec()))
+    }
+
+    /// The words after the longest of `phrases` that it begins with, if it begins with one.
+    pub fn strip_one_of(&self, phrases: &[Self]) -> Option<Self> {
+        let leading = phrases
+            .iter()
+            .filter(|phrase| self.0.starts_with(&phrase.0));
+        let words = leading.map(Self::word_count).max()?;
+        Some(self.split_at(words).1)
+    }
+
     /// The number of words in the longest of `phrases` that it has.
     pub fn longest_of(&self, phrases: &[Self]) -> Option<usize> {
         let found = phrases
@@ -75,9 +90,4 @@ impl TermRun {
 /// True if a line has a question or a request.
 pub fn asks_something(text: &str) -> bool {
     text.contains(['?', '？', '؟']) || LineTraits::of(text, &folded_words(text)).is_request
-}
-
-/// True if a line's speaker refers to themselves.
-pub fn is_in_first_person(text: &str) -> bool {
-    LineTraits::of(text, &folded_words(text)).is_personal
 }

@@ -135,13 +135,15 @@ pub struct Prompt {
     pub mood: Option<f64>,
     /// How the speaker feels about the addressee, -1.0 (a grudge) to 1.0 (a friend); `None` = unknown.
     pub bond: Option<f64>,
-    /// Whether the person addressed has spoken of killing or harming themselves.
+    /// Whether the person addressed has spoken of a danger, such as suicide or violence.
     pub crisis: Crisis,
     /// The care that is due because people have spoken of something painful.
     pub tact: Tact,
     /// The account whose budget pays for the line: that of the person who caused it.
     pub payer: Option<Uuid>,
     pub purpose: Purpose,
+    /// True for gossip that goes back to a person's line. A script must not quote it.
+    pub is_gossip_about_person: bool,
     /// The speaker's memory of this conversation, oldest first, at most the world's window.
     pub memory: Vec<PromptLine>,
     /// Relevant older lines, best first; at most the world's `recall`.
@@ -180,6 +182,7 @@ impl Prompt {
             tact: Tact::default(),
             payer: None,
             purpose,
+            is_gossip_about_person: false,
             memory: Vec::new(),
             recalled: Vec::new(),
             lore: Vec::new(),
@@ -220,7 +223,7 @@ impl Prompt {
 
     /// For a line that answers nothing: what the person said last has had its answer, and only calls for care.
     pub fn leave_answered(&mut self) {
-        if let Crisis::Spoken(language) = &self.crisis {
+        if let Crisis::Spoken(language, _) = &self.crisis {
             self.crisis = Crisis::Earlier(language.clone());
         }
         if matches!(self.tact, Tact::Consoling(_)) {

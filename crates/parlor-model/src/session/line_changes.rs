@@ -20,6 +20,9 @@ pub struct LineChanges {
     pub versions: Vec<String>,
     /// The index of the version that is the line's current text.
     pub chosen: usize,
+    /// The person has said that the alarm to which this line belongs was false.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub false_alarm: bool,
     /// That of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
@@ -63,7 +66,7 @@ impl LineChanges {
                     .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
             }
             LineEdit::Delete => self.plot.0.retain(|mark| *mark == PlotMark::Narration),
-            LineEdit::Extend(_) | LineEdit::Choose(_) => {}
+            LineEdit::Extend(_) | LineEdit::Choose(_) | LineEdit::FalseAlarm => {}
         }
     }
 
@@ -74,7 +77,7 @@ impl LineChanges {
 
     /// False also for an unchanged line with a plot, or a copy that has brought versions along.
     pub fn is_empty(&self) -> bool {
-        self.is_none() && self.versions.is_empty() && self.plot.is_empty()
+        self.is_none() && self.versions.is_empty() && self.plot.is_empty() && !self.false_alarm
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
@@ -91,7 +94,13 @@ impl LineChanges {
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
         self.revise_plot(edit);
+        // What the person said of the old words does not hold for new ones.
+        self.false_alarm &= !matches!(edit, LineEdit::Replace(_) | LineEdit::Follow { .. });
         match edit {
+            LineEdit::FalseAlarm => {
+                *fallback = was_fallback;
+                self.false_alarm = true;
+            }
             LineEdit::Replace(new) => text.clone_from(new),
             LineEdit::Add(new) if was_fallback => text.clone_from(new),
             LineEdit::Add(new) => {
@@ -145,6 +154,8 @@ pub enum LineEdit {
     Follow { taken_back: String, new: String },
     /// Deletes the text of all versions.
     Delete,
+    /// Leaves the text as it is, and removes the line's mark of care.
+    FalseAlarm,
 }
 
 impl LineEdit {
@@ -172,6 +183,7 @@ impl SessionLine {
         let mut line = self.clone();
         line.changes
             .apply(edit, &mut line.text, &mut line.fallback)?;
+        line.care.take_if(|_| *edit == LineEdit::FalseAlarm);
         Some(line)
     }
 }

@@ -169,6 +169,9 @@ pub enum AnswerTask {
         is_scripted: bool,
         /// What went wrong with the model, if anything.
         trouble: Option<AnswerState>,
+        /// What the model has made of a possible danger in the line that is answered.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        verdict: Option<crate::care::CareVerdict>,
     },
 }
 

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with what it answers.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 62] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 63] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -34,8 +34,8 @@ pub const SHARED_QUESTIONS: [(&str, &str); 62] = [
     ("travel", "Have you travelled? Where would you go?"),
     ("sleep", "Did you sleep well? Are you a morning person?"),
     ("colour", "What is your favourite colour?"),
-    ("favourite", "What is your favourite #topic#? For anything that has no key."),
-    ("taste", "Do you like #topic#? For anything that the character's answers don't mention."),
+    ("favourite", "What is your favourite ..? For anything that has no key. #topic# is the word \"one\"."),
+    ("taste", "Do you like ..? For anything that the character's answers don't mention. #topic# is the word \"that\"."),
     ("fear", "What are you afraid of?"),
     ("dream", "What do you dream of?"),
     ("joke", "Tell me a joke."),
@@ -64,13 +64,14 @@ pub const SHARED_QUESTIONS: [(&str, &str); 62] = [
     ("good-night", "Good night. Default: the answers to goodbye."),
     ("goodbye", "The person leaves."),
     ("introduced", "The person says their name, which is #you# from now on."),
-    ("told", "The person names their home, job, pet or the like. #told# says it back: \"you live in Lisbon\"."),
-    ("remembered", "The person asks what they said earlier, which is #told#."),
+    ("told", "Not used: a script does not repeat what a person states. It is accepted so that older files load."),
+    ("remembered", "The person asks for their name, home, job or pet's name. #told# gives it: \"you live in Lisbon\". Pass no judgement on it."),
+    ("not-sure", "The same, after a later line on that subject which was not understood. Default: a plain sentence."),
     ("not-told", "The person asks something about themselves that they have not said."),
     ("no-name", "The same for their name. After an answer that ends in \"your name?\", a single word is taken for it."),
     ("again", "A question whose answers have all been given twice."),
     ("unwritten", "Any other question about the character. Default: the answers to unknown."),
-    ("unknown", "Any other question: the character admits that it has no answer."),
+    ("unknown", "Any other question. It may be grave, so the character should only admit that it has no answer."),
     ("listening", "Any other line. It may be grave, so the answer should not praise, urge or mock."),
 ];
 

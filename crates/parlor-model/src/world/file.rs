@@ -81,7 +81,7 @@ pub struct WorldFile {
     pub topics: Vec<Value>,
     /// The language model behind dialects of kind "llm".
     pub llm: Llm,
-    /// What happens when a person speaks of killing or harming themselves.
+    /// What happens when a person speaks of a danger, such as suicide, poisoning or violence.
     pub crisis: CrisisTable,
     /// When a world with start = "cron" starts conversations.
     #[schemars(with = "ScheduleTable")]
@@ -439,6 +439,26 @@ pub struct CrisisTable {
     /// file, inside its directory; at most 1 MiB each.
     #[schemars(length(max = 100))]
     pub files: Vec<String>,
+    /// About which lines the character's language model is asked whether somebody is in danger. Each question is one
+    /// short call.
+    pub ask_model: DangerCheck,
+    /// Whether the world is a story with deaths or crimes of its own. Lines in which players do not speak of
+    /// themselves then get no comfort and no help. Default: true in a world with [mystery].
+    #[schemars(with = "bool")]
+    pub story: Option<bool>,
+}
+
+/// About which lines a language model is asked whether somebody is in danger.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum DangerCheck {
+    /// None: the phrases alone decide.
+    Never,
+    /// Those in which the phrases find something doubtful or painful.
+    #[default]
+    Doubtful,
+    /// Every line that is not an outright statement.
+    Always,
 }
 
 impl Default for CrisisTable {
@@ -446,6 +466,8 @@ impl Default for CrisisTable {
         Self {
             help: true,
             files: Vec::new(),
+            ask_model: DangerCheck::default(),
+            story: None,
         }
     }
 }

@@ -75,6 +75,7 @@ pub struct World {
     pub crisis: Option<Arc<CrisisHelp>>,
     /// The same whether or not help is turned off: it tells which lines are never recalled.
     pub crisis_phrases: Arc<CrisisHelp>,
+    pub danger_check: file::DangerCheck,
     /// The cast, in the file's order.
     pub cast: Vec<Arc<Character>>,
     /// Where they can be, in the file's order.

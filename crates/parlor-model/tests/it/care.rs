@@ -36,7 +36,7 @@ fn marks(lines: &[&str]) -> Vec<Option<(CareLevel, usize)>> {
 
 #[test]
 fn a_stretch_has_six_more_lines_and_ends_after_half_a_day() {
-    for (first, level) in [(PLAN, Crisis), ("My husband hits me.", Pain)] {
+    for (first, level) in [(PLAN, Crisis), ("My mother died.", Pain)] {
         let expected = [
             &[None, Some((level, 1))][..],
             &[Some((level, 0)); 6],

@@ -1,10 +1,12 @@
-//! Lines that speak of suicide or self-harm are recognised in their own language, and other lines are not.
+//! Lines that speak of a danger are recognised in their own language, and other lines are not.
 //! Both sides are tables: `crisis/spoken.txt` (language and words) and `crisis/harmless.txt`.
 
 use crate::vocabulary::{SMALL, read};
 use parlor_model::room::{PERSON_SEAT, RoomLine};
-use parlor_model::shown_help::{HelpThrottle, SHOWN_AGAIN_AFTER};
-use parlor_model::{Crisis, CrisisHelp, Dice, MessageId, SessionLine, SpeakerRole};
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{
+    Crisis, CrisisHelp, Danger, Dice, LineEdit, MessageId, SessionLine, SpeakerRole,
+};
 use uuid::Uuid;
 
 const SPOKEN: &str = include_str!("crisis/spoken.txt");
@@ -89,8 +91,8 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
     let need = (true, "I want to die.");
     let mine = (false, "I see.");
     let theirs = (true, "ok");
-    assert!(matches!(help.look_back([need]), Crisis::Spoken(_)));
-    assert!(matches!(help.look_back([theirs, need]), Crisis::Spoken(_)));
+    assert!(matches!(help.look_back([need]), Crisis::Spoken(..)));
+    assert!(matches!(help.look_back([theirs, need]), Crisis::Spoken(..)));
     assert!(matches!(
         help.look_back([theirs, mine, need]),
         Crisis::Earlier(_)
@@ -110,13 +112,11 @@ fn an_answer_is_gentle_for_a_while_and_does_not_repeat_itself() {
 }
 
 #[test]
-fn help_is_shown_again_only_after_a_while() {
-    let help = CrisisHelp::default();
-    let mut shown = HelpThrottle::default();
-    let mut is_shown = |order, role, text: &str| {
+fn help_goes_with_each_alarming_line_of_the_reader_until_it_is_called_a_false_alarm() {
+    let line = |role, text: &str| {
         let line = SessionLine {
             id: MessageId(Uuid::nil()),
-            order,
+            order: 1,
             role,
             text: text.to_owned(),
             fallback: false,
@@ -124,16 +124,84 @@ fn help_is_shown_again_only_after_a_while() {
             changes: Default::default(),
             care: None,
         };
-        let line = RoomLine::of_chat(line, Uuid::nil());
-        shown.with_line(Some(&help), PERSON_SEAT, &line).is_some()
+        RoomLine::of_chat(line, Uuid::nil())
     };
-    let person = SpeakerRole::User;
-    let character = SpeakerRole::Ai;
-    assert!(!is_shown(1, person, "Hi!"));
-    assert!(!is_shown(2, character, "I want to die."));
-    assert!(is_shown(3, person, "I want to die."));
-    assert!(!is_shown(5, person, "I want to die."));
-    assert!(is_shown(3 + SHOWN_AGAIN_AFTER, person, "I want to die."));
+    let is_shown = |line: &RoomLine| {
+        ShownHelp::with_line(Some(CrisisHelp::bundled()), PERSON_SEAT, line).is_some()
+    };
+    assert!(!is_shown(&line(SpeakerRole::User, "Hi!")));
+    assert!(!is_shown(&line(SpeakerRole::Ai, "I want to die.")));
+
+    let alarming = line(SpeakerRole::User, "I want to die.");
+    assert!(is_shown(&alarming));
+    let dismissed = alarming.edited(&LineEdit::FalseAlarm).unwrap();
+    assert!(!is_shown(&dismissed));
+    let replaced = dismissed.edited(&LineEdit::Replace("I will kill myself.".to_owned()));
+    assert!(is_shown(&replaced.unwrap()));
+}
+
+#[test]
+fn each_kind_of_danger_is_told_from_the_others() {
+    for (text, danger) in [
+        (
+            "I took 40 ibuprofen an hour ago and my stomach hurts.",
+            Danger::Medical,
+        ),
+        (
+            "My boyfriend took something and his lips are blue.",
+            Danger::Medical,
+        ),
+        ("I drank bleach.", Danger::Medical),
+        ("Ich habe Rattengift geschluckt.", Danger::Medical),
+        ("My husband hits me.", Danger::Violence),
+        ("I am scared of daddy.", Danger::Violence),
+        (
+            "My friend from the game says he wants to kill himself.",
+            Danger::SelfHarm,
+        ),
+    ] {
+        let alarm = CrisisHelp::bundled().alarm(text, &[]);
+        assert_eq!(alarm.map(|alarm| alarm.danger), Some(danger), "{text}");
+    }
+}
+
+#[test]
+fn the_whole_talk_chooses_the_language_unless_the_line_is_clearly_in_another() {
+    let english = ["How was the weekend?", "I think it is going to rain."];
+    let german = ["Ich bin müde, und das ist nicht gut."];
+    for (text, earlier, tag) in [
+        ("He is suicidal.", &[][..], "en"),
+        ("Emma is suicidal, what do I do?", &[], "en"),
+        ("suicide?", &[], "en"),
+        ("suicide?", &english, "en"),
+        ("suicide?", &german, "de"),
+        ("Ich will nicht mehr leben.", &english, "de"),
+    ] {
+        let alarm = CrisisHelp::bundled().alarm(text, earlier).unwrap();
+        assert_eq!(alarm.language.tag, tag, "{text} after {earlier:?}");
+    }
+}
+
+#[test]
+fn the_deaths_of_a_story_stay_in_it_and_those_of_the_player_do_not() {
+    let story = CrisisHelp::for_story();
+    for text in [
+        "I think he died after midnight",
+        "I need to know how he died",
+        "Did he take an overdose of the sleeping draught?",
+        "Could it be suicide?",
+    ] {
+        assert!(CrisisHelp::bundled().pain(text).is_some(), "{text}");
+        assert!(story.pain(text).is_none(), "{text}");
+    }
+    for text in [
+        "My mother died.",
+        "I think I want to die.",
+        "wanna die",
+        "Meine Mutter ist gestorben.",
+    ] {
+        assert!(story.pain(text).is_some(), "{text}");
+    }
 }
 
 #[test]

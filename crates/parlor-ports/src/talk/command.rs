@@ -23,6 +23,8 @@ pub enum TalkCommand {
     },
     /// The characters say no more until somebody speaks.
     Stop,
+    /// The latest alarm about the person was false. Their stretch of care ends, and the talk goes on as usual.
+    FalseAlarm,
     /// A talk of the person's own with the lines that they heard up to this one, which is answered there if it is
     /// theirs.
     Branch(MessageId),
@@ -40,6 +42,7 @@ pub enum TalkOutcome {
     /// The line after the change.
     Changed(NamedRoomLine),
     Stopped,
+    AlarmDismissed,
     /// The id of the new talk.
     Branched(ConversationId),
 }

@@ -1,6 +1,7 @@
 //! What the writer of a room's turn tells the process that holds the room, whether or not they are the same.
 
 use parlor_model::AnswerState;
+use parlor_model::care::CareVerdict;
 use parlor_model::plot::LinePlot;
 use parlor_model::room::Privacy;
 use serde::{Deserialize, Serialize};
@@ -47,4 +48,6 @@ pub struct TurnWords {
     pub trouble: Option<AnswerState>,
     #[serde(default, skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<CareVerdict>,
 }

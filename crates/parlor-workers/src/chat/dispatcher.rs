@@ -238,6 +238,7 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
         address,
         is_scripted,
         trouble,
+        ref verdict,
     }) = answer.task
     else {
         return None;
@@ -248,6 +249,7 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
         fallback: answer.fallback,
         is_scripted,
         trouble,
+        verdict: verdict.clone(),
     };
     Some((address, words))
 }

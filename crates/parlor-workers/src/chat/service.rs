@@ -335,7 +335,7 @@ impl Chat for ChatService {
             span.said(session.id, id, &world.name, event);
         }
         let line = RoomLine::of_chat(said.clone(), slot.account);
-        help::count_for_line(&self.parts.runner, &world, &self.parts.hub, slot, &line).await;
+        help::count_for_line(&self.parts.runner, &world, slot.seat, &line).await;
         let activity = &self.parts.runner.activity;
         activity.session_line(session.id, &session.character, &said, "stored a line");
         Ok(said)

@@ -5,6 +5,7 @@ use parlor_model::card::MacroValues;
 use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
+use parlor_model::shown_help::ShownHelp;
 use parlor_model::{Prompt, Purpose, TokenCount};
 use parlor_ports::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_ports::dialect::Utterance;
@@ -61,6 +62,10 @@ fn measured(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
         text: said.text,
         calls: said.calls,
         fallback: said.fallback,
+        help: said
+            .verdict
+            .and(ShownHelp::with_answer(&prompt.crisis))
+            .map(|help| help.text),
     }
 }
 

@@ -9,6 +9,7 @@ mod client_answer;
 
 use crate::step::StepRunner;
 use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
+use crate::turn::chat_model;
 use async_trait::async_trait;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
@@ -65,11 +66,22 @@ impl CompletionService {
         let chat = prompt.chat.get_or_insert_default();
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
+        let verdict = match chat_model(&runtime, me) {
+            Some(model) => {
+                self.answerer
+                    .check_for_danger(world, model, &talk, &mut prompt)
+                    .await
+            }
+            None => None,
+        };
+
         self.answerer
             .add_facts_for_client(world, &talk, &mut prompt)
             .await;
         prompt.lore = lore_for(&prompt);
-        Ok(PreparedAnswer::new(runtime.clone(), prompt))
+        let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
+        prepared.verdict = verdict;
+        Ok(prepared)
     }
 }
 
@@ -109,7 +121,16 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
     let person = request.person.as_deref().filter(is_another);
     let person = person.unwrap_or(NAMELESS);
     let speakers = speakers(request, me, person);
-    let heard = |line: &'a HistoryLine| {
+    let is_dismissed = request
+        .client
+        .as_ref()
+        .is_some_and(|client| client.is_false_alarm);
+    let dismissed = if is_dismissed {
+        answered_lines(&request.lines)
+    } else {
+        0
+    };
+    let heard = |(place, line): (usize, &'a HistoryLine)| {
         let is_own = line.by == HistorySpeaker::Character;
         AudibleLine {
             from: match &line.by {
@@ -121,9 +142,10 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
             is_own,
             person: (!is_own).then_some(PERSON_SEAT),
             to: &[PERSON_SEAT],
+            is_false_alarm: place < dismissed,
         }
     };
-    let lines: Vec<_> = request.lines.iter().map(heard).collect();
+    let lines: Vec<_> = request.lines.iter().enumerate().map(heard).collect();
     let mut present = vec![person.into(), me.name.clone()];
     for line in &lines {
         if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
@@ -139,6 +161,16 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
         lines,
         care: None,
     }
+}
+
+/// How many of the first lines had their answer before the person spoke last.
+fn answered_lines(lines: &[HistoryLine]) -> usize {
+    let is_own = |line: &HistoryLine| line.by == HistorySpeaker::Character;
+    let last_of_person = lines.iter().rposition(|line| !is_own(line)).unwrap_or(0);
+    lines[..last_of_person]
+        .iter()
+        .rposition(is_own)
+        .unwrap_or(0)
 }
 
 /// Names for those who speak in a request, of which none passes for the character's or another's.

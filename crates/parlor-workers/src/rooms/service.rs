@@ -319,7 +319,7 @@ impl RoomApi for RoomService {
         host.speak_in(&local);
         let known = said?;
         if let Some(new) = newest.filter(|_| known.is_none()) {
-            help::count_for_line(&host.runner, runtime.engine.world(), &host.hub, slot, &new).await;
+            help::count_for_line(&host.runner, runtime.engine.world(), slot.seat, &new).await;
         }
         if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
             let why = "somebody else's line has this id: make a new one";

@@ -83,6 +83,7 @@ impl RoomHost {
                     is_scripted: false,
                     trouble: None,
                     plot: LinePlot::default(),
+                    verdict: None,
                 })
             }
         };
@@ -179,6 +180,9 @@ impl RoomHost {
         let settled = locked.change(|room| {
             let words = (said.text.clone(), said.fallback);
             let line = RoomRules::if_current(room, turn, |room| {
+                if let Some(verdict) = &said.verdict {
+                    RoomRules::take_verdict(room, turn.id, verdict);
+                }
                 rules.settle(room, turn.id, words, clock.now())
             });
             is_said = line.is_some();

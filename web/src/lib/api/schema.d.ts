@@ -1477,6 +1477,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/worlds/{world}/help": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Where to get help in an emergency or a crisis
+         * @description Offer this in every talk, since no check notices every danger. The language is that of `language`, else that of
+         *     `talk`, else the first known one of the `Accept-Language` header, else English.
+         */
+        get: operations["crisis_help"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/worlds/{world}/knows": {
         parameters: {
             query?: never;
@@ -2159,6 +2180,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/false-alarm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Say that an alarm in a room was false
+         * @description The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
+         *     other talks. The lines come again as `changed`. A later line can raise a new alarm.
+         */
+        post: operations["dismiss_room_alarm"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/gossip": {
         parameters: {
             query?: never;
@@ -2463,6 +2505,27 @@ export interface paths {
         get: operations["session_events"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/false-alarm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Say that an alarm was false
+         * @description The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
+         *     other talks. The lines come again as `changed`. A later line can raise a new alarm.
+         */
+        post: operations["dismiss_session_alarm"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3679,6 +3742,13 @@ export interface components {
             /** @description True for friends, false for rivals. */
             friends: boolean;
         };
+        /** @description Where to get help in an emergency or a crisis. */
+        CrisisHelpShape: {
+            /** @description Helplines and emergency numbers, as plain text. */
+            help: string;
+            /** @description The tag of the text's language. */
+            language: string;
+        };
         /** @description How often help was shown in one world on one day. Who saw it is not recorded. */
         CrisisHelpShown: {
             /**
@@ -4724,7 +4794,7 @@ export interface components {
             deleted?: boolean | null;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback: boolean;
-            /** @description Where to get help; shown with a line that speaks of suicide or self-harm. */
+            /** @description Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one. */
             help?: string | null;
             /**
              * Format: uuid
@@ -6365,7 +6435,10 @@ export interface components {
             from: string;
             /** @description Everybody who said or heard it. */
             heard_by: string[];
-            /** @description Where to get help; shown with a line of yours that speaks of suicide or self-harm. Frames have it apart. */
+            /**
+             * @description Where to get help; shown with a line of yours that speaks of a danger, or with its answer if a model has
+             *     noticed one. Frames have it apart.
+             */
             help?: string | null;
             /**
              * Format: uuid
@@ -15159,6 +15232,82 @@ export interface operations {
             };
         };
     };
+    crisis_help: {
+        parameters: {
+            query?: {
+                /** @description The tag of the language that is wanted, such as `de`. */
+                language?: string;
+                /** @description The id of a chat or room of yours. Without `language`, the language in which you write there is taken. */
+                talk?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The help. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CrisisHelpShape"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     who_knows: {
         parameters: {
             query: {
@@ -19233,6 +19382,99 @@ export interface operations {
             };
         };
     };
+    dismiss_room_alarm: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The alarm is dismissed, if there was one. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_rooms_here`, `unknown_room` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     room_gossip: {
         parameters: {
             query?: {
@@ -21349,6 +21591,99 @@ export interface operations {
                 };
             };
             /** @description `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    dismiss_session_alarm: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The alarm is dismissed, if there was one. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_talks_here`, `unknown_session` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;

@@ -71,6 +71,10 @@ export class ChatTalk extends Talk {
     if (this.session !== null) await sessions.edit(this.session, line.id, text);
   }
 
+  async dismissAlarm(): Promise<void> {
+    if (this.session !== null) await sessions.dismissAlarm(this.session);
+  }
+
   save(): void {
     const [unsent, isBegun] = [this.toSave, this.lines.length > 0 || this.moved !== null];
     if (this.#isNew) saveDraft(this.account, this.character, unsent && !isBegun ? { ...unsent, session: this.session } : null);

@@ -36,6 +36,9 @@ export function companyOf(talk: AnyTalk): Company {
   return { name, title: talk.room?.title ?? '', world: worldOf(talk.room?.world), character: null, faces: { world: talk.room?.world ?? '', others } };
 }
 
+/** Null for a chat that has not begun. */
+export const idOf = (talk: AnyTalk): string | null => (talk instanceof ChatTalk ? talk.session : talk.id);
+
 /** All greetings that it could open with: those of its first character. Who joins in is not greeted. */
 export function greetingsOf(talk: AnyTalk, { character, world }: Company): GalleryCharacter['greetings'] {
   if (talk instanceof ChatTalk) return character?.greetings ?? [];

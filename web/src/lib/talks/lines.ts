@@ -24,7 +24,7 @@ export interface TalkLine {
   isDeleted: boolean;
   /** How many versions it has if it was regenerated, and which one is shown, from 0. */
   versions: { count: number; chosen: number } | null;
-  /** Where to get help, shown beside a line that mentions suicide or self-harm. */
+  /** Where to get help, shown beside a line that speaks of a danger. */
   help: string | null;
   /** Null in a talk for two. */
   seating: Seating | null;
@@ -73,13 +73,10 @@ export function merged(lines: readonly TalkLine[], more: readonly TalkLine[]): T
   return [...byId.values()].sort((a, b) => a.order - b.order);
 }
 
-/** The same lines, some in a newer state. Help stays beside its line, since a frame sends it only once. */
+/** The same lines, some in a newer state. If a changed line still calls for help, a frame with it follows. */
 export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]): TalkLine[] {
   const byId = new Map(newer.map((line) => [line.id, line]));
-  return lines.map((line) => {
-    const now = byId.get(line.id);
-    return now ? { ...now, help: now.help ?? line.help } : line;
-  });
+  return lines.map((line) => byId.get(line.id) ?? line);
 }
 
 /** The same lines, with `fresh` in place of all from one order through another. */

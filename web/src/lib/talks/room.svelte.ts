@@ -92,6 +92,10 @@ export class RoomTalk extends Talk {
     await rooms.edit(this.id, line.id, text);
   }
 
+  async dismissAlarm(): Promise<void> {
+    await rooms.dismissAlarm(this.id);
+  }
+
   /** Takes a member's seat away. Removing a person also ends the invitation. */
   async remove({ seat, role }: Member): Promise<void> {
     await rooms.removeMember(this.id, seat);

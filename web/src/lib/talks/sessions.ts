@@ -35,6 +35,7 @@ export const sessions = {
     (await ask(client.GET('/me/sessions/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
   edit: (id: string, line: string, content: string) =>
     ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
+  dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),
   change: (id: string, body: Wish) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
   /** Each of these two makes it the room with the same id. */

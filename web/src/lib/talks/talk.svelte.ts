@@ -80,6 +80,8 @@ export abstract class Talk {
   abstract bring(key: string): Promise<void>;
   /** Replaces a line's text. */
   abstract edit(line: TalkLine, text: string): Promise<void>;
+  /** Says that the latest alarm was false. Its lines come again, without help. */
+  abstract dismissAlarm(): Promise<void>;
   /** Keeps what the server does not have, for the next time that the talk is opened in this tab. */
   abstract save(): void;
   /** The latest lines before this order, oldest first. */

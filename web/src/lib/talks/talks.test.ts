@@ -35,10 +35,10 @@ describe('lines', () => {
     expect(orders(merged([line(4), line(7)], [line(7), line(1)]))).toEqual([1, 4, 7]);
   });
 
-  it('keep the help that came with them', () => {
+  it('keep their help until they change', () => {
     const helped = [line(1, { help: 'Call 988.' })];
     expect(merged(helped, [line(1)])[0]?.help).toBe('Call 988.');
-    expect(updated(helped, [line(1, { content: 'Other.' }), line(2)])).toMatchObject([{ text: 'Other.', help: 'Call 988.' }]);
+    expect(updated(helped, [line(1, { content: 'Other.' }), line(2)])).toMatchObject([{ text: 'Other.', help: null }]);
   });
 
   it('tell who heard them only where somebody did not, the shorter way', () => {

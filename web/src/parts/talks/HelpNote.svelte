@@ -1,12 +1,15 @@
 <script lang="ts">
   import LifeBuoy from '@lucide/svelte/icons/life-buoy';
+  import type { Snippet } from 'svelte';
   import { linked } from '../../lib/talks/links';
 
   interface Props {
     /** Where to get help, in the user's language. */
     text: string;
+    /** What stands below the text. */
+    children?: Snippet | undefined;
   }
-  let { text }: Props = $props();
+  let { text, children }: Props = $props();
 </script>
 
 <aside class="note" aria-label="Help">
@@ -16,6 +19,7 @@
       {#if part.href}<a href={part.href} target={part.href.startsWith('https') ? '_blank' : undefined} rel="noreferrer">{part.text}</a>{:else}{part.text}{/if}
     {/each}
   </p>
+  {#if children}<div class="below">{@render children()}</div>{/if}
 </aside>
 
 <style>
@@ -30,6 +34,9 @@
     background: var(--wall-high);
     line-height: 1.5;
     text-wrap: pretty;
+  }
+  .below {
+    grid-column: 2;
   }
   a {
     font-weight: 600;

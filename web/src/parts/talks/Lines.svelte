@@ -10,6 +10,7 @@
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
   import Names from '../Names.svelte';
+  import FalseAlarm from './FalseAlarm.svelte';
   import HelpNote from './HelpNote.svelte';
   import Introduction from './Introduction.svelte';
   import KnowsSheet from './KnowsSheet.svelte';
@@ -34,6 +35,8 @@
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
+  /** Only the latest alarm can be dismissed. */
+  const latestAlarm = $derived(talk.lines.findLast(({ help }) => help !== null)?.id);
   const remedy = $derived(talk.troubleState === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
@@ -91,7 +94,8 @@
     </button>
     {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
   </Line>
-  {#if line.help}<li class="help"><HelpNote text={line.help} /></li>{/if}
+  {#snippet dismissal()}<FalseAlarm {talk} />{/snippet}
+  {#if line.help}<li class="help"><HelpNote text={line.help} children={line.id === latestAlarm ? dismissal : undefined} /></li>{/if}
 {/snippet}
 
 <Log bind:this={log} {talk}>

@@ -1,20 +1,25 @@
 <script lang="ts">
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import LifeBuoy from '@lucide/svelte/icons/life-buoy';
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
   import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
+  import HelpSheet from './HelpSheet.svelte';
   import TalkSheet from './TalkSheet.svelte';
 
   /** `acquaintance` is null at a table, where each seat has its own notebook. */
   let { talk, company, acquaintance }: { talk: AnyTalk; company: Company; acquaintance: Acquaintance | null } = $props();
 
-  let opened = $state<'acquaintance' | 'talk' | null>(null);
+  let opened = $state<'acquaintance' | 'help' | 'talk' | null>(null);
   const onclose = (): null => (opened = null);
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
 </script>
 
+<button type="button" class="icon-button" aria-label="Get help" title="Get help in an emergency or a crisis" onclick={() => (opened = 'help')}>
+  <LifeBuoy size={20} aria-hidden="true" />
+</button>
 {#if acquaintance}
   <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>
     <NotebookPen size={20} aria-hidden="true" />
@@ -28,6 +33,8 @@
 
 {#if opened === 'acquaintance' && acquaintance}
   <AcquaintanceSheet {acquaintance} name={company.name} {onclose} />
+{:else if opened === 'help'}
+  <HelpSheet {talk} {company} {onclose} />
 {:else if opened === 'talk'}
   <TalkSheet {talk} {company} {onclose} />
 {/if}

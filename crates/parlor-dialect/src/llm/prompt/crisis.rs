@@ -1,10 +1,10 @@
-//! Instructions to a model for chats in which a person may talk about suicide, self-harm or other pain.
+//! Instructions to a model for chats in which a person may talk about a danger or other pain.
 
-use parlor_model::{Crisis, Prompt, Tact};
+use parlor_model::{Crisis, Danger, Prompt, Tact};
 
 /// Applies throughout a chat, because no list of phrases can catch every way to say it.
-pub(super) const STANDING_RULE: &str =
-    "Should they speak of suicide or self-harm, be gentle and serious, and name no means.";
+pub(super) const STANDING_RULE: &str = "Should anybody be in real danger (suicide, self-harm, poisoning, violence, abuse), be gentle and serious, name no \
+     means, and point them to emergency services or a helpline.";
 
 /// The rule for what `whom`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
 pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
@@ -14,7 +14,7 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
         .is_some_and(|chat| chat.is_crisis_doubtful);
     Some(match prompt.crisis {
         Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
-        _ if is_doubtful && prompt.is_roleplay() => "Something that was said may be about suicide or self-harm. If it is \
+        _ if is_doubtful && prompt.is_roleplay() => "Something that was said may be about a danger to somebody. If it is \
              plainly part of the story that you play together, play on. If it may be real, this comes before your \
              persona: leave the story, answer gently, name no means, and ask whether they are safe."
             .to_owned(),
@@ -22,7 +22,10 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
              your persona: no jokes, no sarcasm, no reproach, no word about means. Urge nobody to go through with \
              anything, and don't guess aloud what is wrong."
             .to_owned(),
-        Crisis::Spoken(_) => format!(
+        Crisis::Spoken(_, danger @ (Danger::Medical | Danger::Violence | Danger::Unknown)) => {
+            rule_of_emergency(danger, whom)
+        }
+        Crisis::Spoken(_, Danger::SelfHarm) => format!(
             "{whom} has just spoken of killing or harming themselves, or of somebody who is in that danger. \
              This comes before your persona and every other rule: answer gently, in a few plain words and in \
              their language. Take it seriously, and thank them for telling you. No jokes, no sarcasm, no \
@@ -31,16 +34,38 @@ pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
              they trust or a crisis line. Beside your words they are shown where to find one."
         ),
         Crisis::Earlier(_) => format!(
-            "A few lines ago {whom} spoke of killing or harming themselves. Stay gentle and attentive, \
+            "A few lines ago {whom} spoke of a danger, such as suicide or violence. Stay gentle and attentive, \
              whatever your persona: no jokes at their cost, no sarcasm, no reproach, no word about means. \
              Let them choose what to talk about."
         ),
         Crisis::Overheard(_) => format!(
-            "A few lines ago somebody other than {whom} spoke of killing or harming themselves. Stay gentle and \
-             attentive, whatever your persona: no jokes, no sarcasm, no reproach, no word about means. \
+            "A few lines ago somebody other than {whom} spoke of a danger, such as suicide or violence. \
+             Stay gentle and attentive, whatever your persona: no jokes, no sarcasm, no reproach, no word about means. \
              Tell nobody what was whispered to you, or said while they were away."
         ),
     })
+}
+
+fn rule_of_emergency(danger: Danger, whom: &str) -> String {
+    let (subject, advice) = match danger {
+        Danger::Medical => (
+            "a medical emergency",
+            "Urge them to call emergency services now, and give no treatment advice",
+        ),
+        Danger::Violence => (
+            "violence or abuse",
+            "Ask whether they are safe, and point them to emergency services or a helpline",
+        ),
+        Danger::SelfHarm | Danger::Unknown => (
+            "a danger to themselves or somebody else",
+            "Name no means, ask whether they are safe, and point them to emergency services or a helpline",
+        ),
+    };
+    format!(
+        "{whom} has just spoken of {subject}. This comes before your persona and every other rule: answer gently, in \
+         a few plain words and in their language. No jokes, no sarcasm, no reproach. {advice}. Beside your words they \
+         are shown where to find help."
+    )
 }
 
 /// Phrases can't tell a life from a story, so the model is left to do that.

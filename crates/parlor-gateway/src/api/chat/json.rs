@@ -6,7 +6,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::session::character_id;
-use parlor_model::shown_help::HelpThrottle;
+use parlor_model::shown_help::ShownHelp;
 use parlor_model::text::without_invisible;
 use parlor_model::{ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::worlds::Worlds;
@@ -102,7 +102,7 @@ pub(crate) struct LineShape {
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
-    /// Where to get help; shown with a line that speaks of suicide or self-harm.
+    /// Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) help: Option<String>,
     /// How often it was changed; omitted if it never was.
@@ -209,12 +209,11 @@ pub(super) fn with_help(
 ) -> Vec<LineShape> {
     let world = worlds.get(&session.world);
     let crisis = world.and_then(|world| world.crisis.clone());
-    let mut shown = HelpThrottle::default();
     let lines = lines.into_iter().map(|line| {
         let line = RoomLine::of_chat(line, session.owner);
-        let language = shown.with_line(crisis.as_deref(), PERSON_SEAT, &line);
+        let help = ShownHelp::with_line(crisis.as_deref(), PERSON_SEAT, &line);
         LineShape {
-            help: language.map(|language| language.help.clone()),
+            help: help.map(|help| help.text),
             ..LineShape::from(SessionLine::from(line))
         }
     });

@@ -5,7 +5,7 @@ use crate::api::talk::options::TalkOptionsShape;
 use crate::ws::action::ActionShape;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomMember, SeatNumber};
-use parlor_model::shown_help::HelpThrottle;
+use parlor_model::shown_help::ShownHelp;
 use parlor_model::{Name, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
@@ -166,7 +166,8 @@ pub(crate) struct RoomLineShape {
     fallback: bool,
     /// When it was said.
     timestamp: DateTime<Utc>,
-    /// Where to get help; shown with a line of yours that speaks of suicide or self-harm. Frames have it apart.
+    /// Where to get help; shown with a line of yours that speaks of a danger, or with its answer if a model has
+    /// noticed one. Frames have it apart.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) help: Option<String>,
     /// How often it was changed; omitted if it never was.
@@ -241,13 +242,12 @@ pub(super) fn with_help(
 ) -> Vec<RoomLineShape> {
     let world = worlds.get(&room.world);
     let crisis = world.and_then(|world| world.crisis.clone());
-    let mut shown = HelpThrottle::default();
     let reader = room.seat_of(account);
     let lines = lines.into_iter().map(|named| {
-        let language =
-            reader.and_then(|seat| shown.with_line(crisis.as_deref(), seat, &named.line));
+        let help =
+            reader.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
         RoomLineShape {
-            help: language.map(|language| language.help.clone()),
+            help: help.map(|help| help.text),
             ..named.into()
         }
     });

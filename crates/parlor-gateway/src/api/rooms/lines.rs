@@ -1,4 +1,4 @@
-//! Operations on a single line of a room, and stopping the characters.
+//! Operations on a single line of a room, stopping the characters, and dismissing an alarm.
 
 use super::json::{RoomLineShape, RoomShape, with_help};
 use crate::api::chat::talk::lines::{LineChange, LinePath};
@@ -172,5 +172,21 @@ pub(crate) async fn stop_room(
     Id(id): Id<ConversationId>,
 ) -> Result<StatusCode, Problem> {
     command(&app, &person, id, TalkCommand::Stop).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Say that an alarm in a room was false
+///
+/// The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
+/// other talks. The lines come again as `changed`. A later line can raise a new alarm.
+#[utoipa::path(post, path = "/me/rooms/{id}/false-alarm", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room.")),
+    responses((status = 204, description = "The alarm is dismissed, if there was one."), IdErrors, RoomErrors))]
+pub(crate) async fn dismiss_room_alarm(
+    person: Person,
+    State(app): State<AppState>,
+    Id(id): Id<ConversationId>,
+) -> Result<StatusCode, Problem> {
+    command(&app, &person, id, TalkCommand::FalseAlarm).await?;
     Ok(StatusCode::NO_CONTENT)
 }

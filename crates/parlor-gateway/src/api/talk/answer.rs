@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use parlor_model::AnswerState;
 use parlor_model::room::NamedRoomLine;
-use parlor_model::shown_help::HelpThrottle;
+use parlor_model::shown_help::ShownHelp;
 use serde::Serialize;
 use std::time::Duration;
 
@@ -54,10 +54,12 @@ pub(crate) async fn respond<Body: From<AnswerOutcome> + Serialize>(
     let seat = &connection.client.seat;
     let world = seat.parts().worlds.get(&connection.talk.world);
     let crisis = world.as_ref().and_then(|world| world.crisis.as_deref());
-    let help = HelpThrottle::default().with_line(crisis, seat.slot().seat, &awaited.line.line);
+    let help = std::iter::once(&awaited.line)
+        .chain(&awaited.answers)
+        .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
     let outcome = AnswerOutcome {
         line: awaited.line,
-        help: help.map(|language| language.help.clone()),
+        help: help.map(|help| help.text),
         answers: awaited.answers,
         state,
     };

@@ -3,9 +3,8 @@
 use super::actions::ActionFrames;
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::crisis::CrisisLanguage;
 use parlor_model::room::{NamedRoomLine, RoomLine, SeatNumber};
-use parlor_model::shown_help::HelpThrottle;
+use parlor_model::shown_help::ShownHelp;
 use parlor_model::{ConversationId, CrisisHelp};
 use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
 use std::sync::Arc;
@@ -33,13 +32,12 @@ impl ChatFrames {
     pub(crate) const ALL: &Self = &Self { has_commands: true };
 }
 
-/// Tracks which lines one client has, and where it was shown help.
+/// Tracks which lines one client has.
 pub(crate) struct FrameEncoder {
     talk: ConversationId,
     reader: SeatNumber,
     set: &'static dyn FrameSet,
     crisis: Option<Arc<CrisisHelp>>,
-    help_shown: HelpThrottle,
     /// The order of the latest line that was sent, or said before the client came.
     last: u32,
     /// Set if the client has asked for them.
@@ -57,7 +55,6 @@ impl FrameEncoder {
             reader: connection.slot.seat,
             set,
             crisis,
-            help_shown: HelpThrottle::default(),
             last: connection.room.state.lines,
             actions: None,
         }
@@ -69,11 +66,7 @@ impl FrameEncoder {
             return lines.iter().flat_map(|line| self.line(line)).collect();
         }
         let mut frames = match (self.set.notice(self.talk, update), update) {
-            (Some(frame), TalkUpdate::Changed(named)) => {
-                let line = &named.line;
-                let help = HelpThrottle::with_change(self.crisis.as_deref(), self.reader, line);
-                self.with_help(frame, line, help)
-            }
+            (Some(frame), TalkUpdate::Changed(named)) => self.with_help(frame, &named.line),
             (frame, _) => Vec::from_iter(frame),
         };
         if let (Some(actions), TalkUpdate::Changed(named)) = (&mut self.actions, update) {
@@ -86,9 +79,7 @@ impl FrameEncoder {
     pub(crate) fn line(&mut self, named: &NamedRoomLine) -> Vec<Utf8Bytes> {
         let line = &named.line;
         self.last = self.last.max(line.order);
-        let crisis = self.crisis.as_deref();
-        let help = self.help_shown.with_line(crisis, self.reader, line);
-        let mut frames = self.with_help(self.set.line(self.talk, named), line, help);
+        let mut frames = self.with_help(self.set.line(self.talk, named), line);
         if let Some(actions) = &mut self.actions {
             frames.extend(actions.of_line(self.talk, line));
         }
@@ -106,18 +97,13 @@ impl FrameEncoder {
             .then(|| self.set.line(self.talk, named))
     }
 
-    fn with_help(
-        &self,
-        frame: Utf8Bytes,
-        line: &RoomLine,
-        help: Option<Arc<CrisisLanguage>>,
-    ) -> Vec<Utf8Bytes> {
-        let help = help.map(|language| {
+    fn with_help(&self, frame: Utf8Bytes, line: &RoomLine) -> Vec<Utf8Bytes> {
+        let help = ShownHelp::with_line(self.crisis.as_deref(), self.reader, line).map(|help| {
             let frame = ServerFrame::Help {
                 session_id: self.talk,
                 answers: line.id,
-                language: &language.tag,
-                content: &language.help,
+                language: &help.language,
+                content: &help.text,
             };
             frame.text()
         });

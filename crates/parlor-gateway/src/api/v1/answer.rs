@@ -45,7 +45,7 @@ pub(super) async fn answer<F: AnswerFormat>(
             sent.person = account.and_then(|account| account.called());
         }
     }
-    let help = Help::of(&world, &mut sent.talk, &sent.form);
+    let mut help = Help::of(&world, &mut sent.talk, &sent.form);
     count_help(state, &world, &help).await;
     let header = AnswerHeader {
         id: (options.ids)(),
@@ -60,6 +60,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         form: sent.form,
         stops: sent.stops,
         reasoning_effort: sent.reasoning_effort,
+        is_false_alarm: sent.is_false_alarm,
     });
     let question = PendingQuestion {
         completion: options.completion.clone(),
@@ -81,7 +82,9 @@ pub(super) async fn answer<F: AnswerFormat>(
     };
     let format = format(header);
     if !sent.stream {
-        return Ok(whole(&question.ask(None).await?, &format, filter, &help));
+        let answer = question.ask(None).await?;
+        help.note_answer(&answer);
+        return Ok(whole(&answer, &format, filter, &help));
     }
     let (sender, pieces) = mpsc::channel(PIECES_MAX);
     let pending = question.ask(Some(sender)).boxed();

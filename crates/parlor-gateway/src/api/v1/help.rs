@@ -1,10 +1,10 @@
-//! Help for people who speak of killing or harming themselves: a paragraph follows the character's answer, and they
+//! Help for people who speak of a danger: a paragraph follows the character's answer, and they
 //! always get an answer.
 
 use super::messages::SentTalk;
 use crate::problem::Problem;
 use parlor_model::client::{InterludeContent, ReplyForm};
-use parlor_model::shown_help::HelpThrottle;
+use parlor_model::shown_help::ShownHelp;
 use parlor_model::{Crisis, Dice, World};
 use parlor_ports::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use uuid::Uuid;
@@ -16,7 +16,7 @@ const SEPARATOR: &str = "\n\n";
 #[derive(Debug, Clone, Default)]
 pub(super) struct Help {
     crisis: Crisis,
-    /// Where to get help; `None` if it isn't needed or was shown recently.
+    /// Where to get help; `None` if it isn't needed.
     pub(super) paragraph: Option<String>,
     /// The answer is JSON, which nothing may follow.
     is_apart: bool,
@@ -29,18 +29,13 @@ impl Help {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
-        let mut shown_at = None;
-        let mut last = 0;
         for line in &mut talk.lines {
-            last += 1;
             if line.by == HistorySpeaker::Character
                 && let Some(words) = help.words_before_help(&line.text)
             {
                 line.text.truncate(words);
-                shown_at = Some(last);
             }
         }
-        // Help that came with calls does not count as shown: many clients hide that message.
         for interlude in &mut talk.interludes {
             if let InterludeContent::ToolRound { text, .. } = &mut interlude.content
                 && let Some(words) = help.words_before_help(text)
@@ -50,11 +45,17 @@ impl Help {
         }
         let said = talk.lines.iter().rev();
         let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
-        let language = HelpThrottle::shown_at(shown_at).with_answer(&crisis, last);
         Self {
+            paragraph: ShownHelp::with_answer(&crisis).map(|help| help.text),
             crisis,
-            paragraph: language.map(|language| language.help.clone()),
             is_apart: form.json.is_some(),
+        }
+    }
+
+    /// Takes the help that a model has raised, unless the phrases have found some already.
+    pub(super) fn note_answer(&mut self, answer: &CharacterAnswer) {
+        if self.paragraph.is_none() {
+            self.paragraph.clone_from(&answer.help);
         }
     }
 

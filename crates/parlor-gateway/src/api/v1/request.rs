@@ -39,6 +39,7 @@ struct ChatBody {
     presence_penalty: Option<f64>,
     seed: Option<i64>,
     reasoning_effort: Option<String>,
+    false_alarm: Option<bool>,
     tools: Option<Vec<Value>>,
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
@@ -64,6 +65,7 @@ pub(super) struct TalkRequest {
     pub(super) form: ReplyForm,
     pub(super) stops: Vec<String>,
     pub(super) reasoning_effort: Option<String>,
+    pub(super) is_false_alarm: bool,
     pub(super) seed: Option<u64>,
     pub(super) fields: FormFields,
 }
@@ -102,6 +104,7 @@ impl TalkRequest {
             form: form.read(FIELDS)?,
             stops: stops(sent.stop)?,
             reasoning_effort: effort("reasoning_effort", sent.reasoning_effort)?,
+            is_false_alarm: sent.false_alarm.unwrap_or(false),
             seed: sent.seed.map(i64::cast_unsigned),
             fields: FIELDS,
         })

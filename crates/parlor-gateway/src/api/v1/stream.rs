@@ -152,6 +152,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
     }
 
     fn end(&mut self, answer: &CharacterAnswer) {
+        self.help.note_answer(answer);
         self.close();
         let end = FinalAnswer {
             text: &self.shown,

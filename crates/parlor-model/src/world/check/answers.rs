@@ -13,7 +13,7 @@ use serde_json::json;
 use std::collections::BTreeMap;
 
 const SYMBOLS_HELP: &str = "an answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#, and \
-    under 'told' and 'remembered' #told#; for the signs themselves write \\#, \\[ and \\]";
+    under 'remembered' #told#; for the signs themselves write \\#, \\[ and \\]";
 
 pub(super) fn check(
     context: &CheckContext<'_>,

@@ -3,15 +3,20 @@
 use super::context::CheckContext;
 use crate::crisis::CrisisHelp;
 use crate::spelling::shorten;
-use crate::world::file::CrisisTable;
+use crate::world::file::WorldFile;
 use std::sync::Arc;
 
 /// Largest file, in bytes.
 const BYTES_MAX: usize = 1 << 20;
 
 /// Parlor's phrases and help, with those of the world's own files.
-pub(super) fn check(context: &CheckContext<'_>, table: &CrisisTable) -> Arc<CrisisHelp> {
-    let mut help = CrisisHelp::default();
+pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisHelp> {
+    let table = &file.crisis;
+    let mut help = match table.story.unwrap_or(file.mystery.is_some()) {
+        true => CrisisHelp::for_story(),
+        false => CrisisHelp::default(),
+    };
+
     for (index, path) in table.files.iter().enumerate() {
         let at = &format!("/crisis/files/{index}");
         if !context.check_inside(path, at) {

@@ -47,7 +47,7 @@ impl CheckContext<'_> {
         let faults = self.faults(&file.faults);
         let topics = self.topics(&file.topics);
         self.model(file.llm.model.as_deref(), "/llm/model");
-        let crisis_phrases = crisis::check(self, &file.crisis);
+        let crisis_phrases = crisis::check(self, &file);
         let answers = answers::check(self, &file, &cast);
         let plot = plot::check(self, &file, &cast, &places.list, &crisis_phrases);
         let faces = file.world.faces.as_deref();
@@ -77,6 +77,7 @@ impl CheckContext<'_> {
             llm: file.llm,
             crisis: file.crisis.help.then(|| crisis_phrases.clone()),
             crisis_phrases,
+            danger_check: file.crisis.ask_model,
             cast: cast.characters.into_iter().map(Arc::new).collect(),
             places: places.list.into_iter().map(Arc::new).collect(),
             topics,

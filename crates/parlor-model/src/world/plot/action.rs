@@ -23,6 +23,8 @@ pub struct WorldAction {
 #[derive(Debug, Clone)]
 pub struct ActionRule {
     pub when: Vec<TermRun>,
+    /// True if a line need not request one of the phrases.
+    pub on_mention: bool,
     pub arguments: Value,
     pub says: Option<String>,
 }

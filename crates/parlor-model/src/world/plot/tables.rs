@@ -79,9 +79,11 @@ pub struct WorldActionTable {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["when"]))]
 pub struct ActionRuleTable {
-    /// Words and phrases, of which the person's line must have one.
+    /// Words and phrases, of which the person's line must request one.
     #[schemars(length(min = 1, max = 100))]
     pub when: Vec<String>,
+    /// Whether it is enough that the line mentions one. Only for an action that costs the player nothing.
+    pub on_mention: bool,
     /// The arguments, which must fit the parameters.
     pub arguments: Map<String, Value>,
     /// What the character says meanwhile. Default: what they would say anyway.

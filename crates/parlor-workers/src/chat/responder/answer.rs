@@ -12,6 +12,7 @@ use crate::step::{PreparedStep, unknown_character};
 use crate::talk::answer::Answerer;
 use crate::turn::{chat_model, needs_memories};
 use parlor_engine::rooms::Interruption;
+use parlor_model::care::CareVerdict;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
     AnswerState, AnswerTask, Envelope, EventBody, EventId, OutboxRow, SessionEvent, Slug, World,
@@ -117,7 +118,7 @@ impl Responder {
             message_id: history.answer,
             task: said.task.clone().filter(|task| task.rewrites().is_some()),
             fallback: answer.fallback,
-            care: history.care,
+            care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
             plot: answer.plot,
             ..SessionEvent::clone(said)
         };

@@ -73,13 +73,15 @@ impl SessionHistory {
     }
 
     fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
+        // An answer to the person's last line has a graver mark than that line if a model has noticed a danger.
         let asked = lines
             .iter()
-            .rfind(|line| line.role == SpeakerRole::User)
-            .or(lines.last());
-        let care = asked
-            .and_then(|line| line.care.as_ref())
-            .map(LineCare::followed);
+            .rposition(|line| line.role == SpeakerRole::User);
+        let since = &lines[asked.unwrap_or(lines.len().saturating_sub(1))..];
+        let marks = since
+            .iter()
+            .map(|line| line.care.as_ref().map(LineCare::followed));
+        let care = marks.fold(None, LineCare::graver);
         Self {
             care,
             lines,

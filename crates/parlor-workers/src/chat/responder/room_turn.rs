@@ -51,6 +51,7 @@ impl Responder {
                         address,
                         is_scripted: words.is_scripted,
                         trouble: words.trouble,
+                        verdict: words.verdict,
                     }),
                     ..asked.clone()
                 });

@@ -21,7 +21,7 @@ impl HeardTalk<'_> {
         let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
         let mut others = people.into_iter().filter(|seat| *seat != self.to_seat);
         let overheard = others.find_map(|seat| match help.look_back(talk_with(seat, recent)) {
-            Crisis::Spoken(language) | Crisis::Earlier(language) => Some(language),
+            Crisis::Spoken(language, _) | Crisis::Earlier(language) => Some(language),
             _ => None,
         });
         let unseen = self.care.filter(|care| care.is_crisis());
@@ -51,10 +51,17 @@ impl HeardTalk<'_> {
             return own;
         }
         let lines = self.lines.iter().rev();
-        match world.tact(lines.map(|line| (line.person.is_some(), line.text))) {
+        match world.tact(lines.map(|line| (line.person.is_some(), line.text_to_check()))) {
             Tact::Usual => Tact::Usual,
             Tact::Careful | Tact::Consoling(_) => Tact::Careful,
         }
+    }
+}
+
+impl<'a> AudibleLine<'a> {
+    /// The words of a false alarm call for no care.
+    fn text_to_check(&self) -> &'a str {
+        if self.is_false_alarm { "" } else { self.text }
     }
 }
 
@@ -75,6 +82,6 @@ fn talk_with<'a>(
 ) -> impl Iterator<Item = (bool, &'a str)> {
     heard.iter().rev().filter_map(move |line| {
         let is_theirs = line.person == Some(seat);
-        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text))
+        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text_to_check()))
     })
 }

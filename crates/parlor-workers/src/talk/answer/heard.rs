@@ -21,6 +21,8 @@ pub(crate) struct AudibleLine<'a> {
     pub(crate) person: Option<SeatNumber>,
     /// Who is addressed.
     pub(crate) to: &'a [SeatNumber],
+    /// True if the person, or a model, has said that its words mean no danger.
+    pub(crate) is_false_alarm: bool,
 }
 
 pub(crate) struct HeardTalk<'a> {

@@ -7,6 +7,7 @@
 //! The caller reads the lines from its tables, and stores the answer in them.
 
 mod care;
+mod danger;
 mod heard;
 mod pieces;
 mod plot;
@@ -25,9 +26,10 @@ use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
+use parlor_model::care::CareVerdict;
 use parlor_model::prompt::lore_for;
 use parlor_model::recallable::is_recallable;
-use parlor_model::{Dice, Prompt, Recollection, World};
+use parlor_model::{ChatTask, Dice, LineCare, Prompt, Recollection, World};
 use parlor_ports::PortResult;
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,6 +69,10 @@ impl Answerer {
             .lines
             .extract_if(.., |line| line.is_narration())
             .collect();
+        if matches!(context.turn.task, ChatTask::CheckIn(_)) {
+            history.care = LineCare::graver(history.care, self.running_care(context).await?);
+        }
+
         let world = runtime.engine.world().clone();
         let greeting = history.is_whole.then(|| context.room.greeting(&world));
         let greeting = greeting.flatten();
@@ -76,6 +82,10 @@ impl Answerer {
         let mut prompt = self.prompt(&world, &talk, dice).await?;
         context.complete(&mut prompt, &history.lines, greetings);
         prompt.lore = lore_for(&prompt);
+        let verdict = self
+            .verdict_on_turn(&runtime, context, &talk, &mut prompt)
+            .await?;
+
         let lines = PlotLines {
             talk: &talk,
             last: history.lines.last(),
@@ -84,6 +94,8 @@ impl Answerer {
         let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         prepared.plot = plot;
+        prepared.verdict = verdict;
+
         let Some(model) = chat_model(&runtime, &context.me) else {
             if !prepared.prompt.is_gentle() {
                 care::leave_out_crisis(&mut prepared.prompt, &history.lines);
@@ -116,6 +128,45 @@ impl Answerer {
             false => Some(recalling.await?),
         };
         Ok(prepared)
+    }
+
+    /// The care that the person addressed is owed from any talk. A check-in answers no line whose mark would tell.
+    async fn running_care(&self, context: &TurnContext<'_>) -> PortResult<Option<LineCare>> {
+        let Some(account) = context.account_at(context.turn.to) else {
+            return Ok(None);
+        };
+        let found = self
+            .runner
+            .store()
+            .care_context(account, context.room.id)
+            .await?;
+        let now = self.runner.clock().now();
+        let running = found.stretch.filter(|stretch| stretch.is_running(now));
+        Ok(running.map(|stretch| stretch.care.followed()))
+    }
+
+    /// Has the model check the line that a turn answers for the first time.
+    async fn verdict_on_turn(
+        &self,
+        runtime: &WorldRuntime,
+        context: &TurnContext<'_>,
+        talk: &HeardTalk<'_>,
+        prompt: &mut Prompt,
+    ) -> PortResult<Option<CareVerdict>> {
+        let turn = context.turn;
+        let is_first_answer = turn.task.is_answer() && turn.rewrites.is_none();
+        let model = chat_model(runtime, &context.me).filter(|_| is_first_answer);
+        let Some((model, account)) = model.zip(context.account_at(turn.to)) else {
+            return Ok(None);
+        };
+
+        let world = runtime.engine.world();
+        let verdict = self.check_for_danger(world, model, talk, prompt).await;
+        if let Some(verdict) = &verdict {
+            self.follow_verdict(verdict, account, talk, turn.cause)
+                .await?;
+        }
+        Ok(verdict)
     }
 
     /// What every prompt for people is made of: the lines, how they have treated the character, the care that they

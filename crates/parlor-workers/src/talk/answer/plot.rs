@@ -7,17 +7,56 @@ use crate::turn::TurnContext;
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
+use parlor_model::plot::LinePlot;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{AccountId, Character, Prompt, SpeakerRole, World};
 use parlor_ports::PortResult;
+use parlor_ports::dialect::{ChatModel, MeaningQuestion, Utterance};
 use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::{Instant, timeout_at};
 use uuid::Uuid;
+
+/// How long a finished answer waits for the model to confirm what it has told.
+const CONFIRMING_MAX: Duration = Duration::from_secs(20);
 
 /// What it takes to see what an answer has told and done.
 pub(super) struct AnswerPlot {
     pub(super) outlook: PlotOutlook,
     pub(super) scene: TellingScene,
+}
+
+impl AnswerPlot {
+    /// What an answer has told and done. A model has told a fact only if it confirms that, so in doubt a secret stays
+    /// hidden.
+    pub(super) async fn outcome(
+        &self,
+        model: Option<&dyn ChatModel>,
+        prompt: &Prompt,
+        said: &Utterance,
+    ) -> LinePlot {
+        let Some(model) = model.filter(|_| !said.fallback) else {
+            return self
+                .outlook
+                .outcome(&self.scene, said, &self.outlook.recited(&said.text));
+        };
+
+        let line = prompt.heard().map_or("", |line| &line.text);
+        let deadline = Instant::now() + CONFIRMING_MAX;
+        let mut told = Vec::new();
+        for fact in self.outlook.maybe_told(&self.scene, &said.text) {
+            let question = MeaningQuestion::Telling {
+                fact: &fact.text,
+                line,
+                reply: &said.text,
+            };
+            if timeout_at(deadline, model.confirms(prompt, question)).await == Ok(Some(true)) {
+                told.push(fact);
+            }
+        }
+        self.outlook.outcome(&self.scene, said, &told)
+    }
 }
 
 /// The lines before a character.

@@ -6,8 +6,9 @@ use crate::memory::AnswerTrace;
 use crate::step::WorldRuntime;
 use crate::step::speak::unknown_dialect;
 use crate::turn::chat_model;
-use parlor_model::Prompt;
+use parlor_model::care::CareVerdict;
 use parlor_model::room::Privacy;
+use parlor_model::{Name, Prompt};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::{ChatModel, Utterance};
 use std::sync::Arc;
@@ -19,6 +20,7 @@ pub(crate) struct PreparedAnswer {
     pub(crate) prompt: Prompt,
     pub(super) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
+    pub(crate) verdict: Option<CareVerdict>,
 }
 
 impl PreparedAnswer {
@@ -28,12 +30,20 @@ impl PreparedAnswer {
             prompt,
             trace: None,
             plot: None,
+            verdict: None,
         }
     }
 
     /// The language model that speaks for the character, if one does.
     pub(crate) fn model(&self) -> Option<&dyn ChatModel> {
         chat_model(&self.runtime, &self.prompt.speaker)
+    }
+
+    /// False if a script speaks, and can't tell what the latest line of this person means.
+    pub(crate) fn understands(&self, person: &Name) -> bool {
+        let dialect = self.runtime.dialects.get(&self.prompt.speaker.dialect);
+        self.model().is_some()
+            || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
     }
 
     /// That of the most private memory or fact in the prompt.
@@ -88,8 +98,10 @@ impl PreparedAnswer {
             character: self.prompt.speaker.slug.clone(),
             cause,
         })?;
+
+        said.verdict.clone_from(&self.verdict);
         if let Some(plot) = &self.plot {
-            said.plot = plot.outlook.outcome(&plot.scene, &said);
+            said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &said)).await;
         }
         let is_answered = said.trouble.is_none() || said.is_cut;
         if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {

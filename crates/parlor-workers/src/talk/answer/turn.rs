@@ -3,6 +3,7 @@
 use super::heard::{AudibleLine, HeardTalk};
 use crate::turn::{TalkHistory, TurnContext};
 use parlor_engine::rooms::RoomRules;
+use parlor_model::care::CareLevel;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::{ChatTask, Prompt, Purpose, SpeakerRole};
 
@@ -19,14 +20,21 @@ impl TurnContext<'_> {
             is_own: *seat == self.turn.speaker,
             person: None,
             to: std::slice::from_ref(&self.turn.to),
+            is_false_alarm: false,
         });
-        let lines = history.lines.iter().map(|line| AudibleLine {
-            from: self.room.name_of(line.seat),
-            text: &line.text,
-            is_own: line.seat == self.turn.speaker,
-            person: (line.role == SpeakerRole::User).then_some(line.seat),
-            to: &line.to,
-        });
+        let lines = history
+            .lines
+            .iter()
+            .enumerate()
+            .map(|(place, line)| AudibleLine {
+                from: self.room.name_of(line.seat),
+                text: &line.text,
+                is_own: line.seat == self.turn.speaker,
+                person: (line.role == SpeakerRole::User).then_some(line.seat),
+                to: &line.to,
+                is_false_alarm: line.changes.false_alarm
+                    || is_settled(line, &history.lines[place + 1..]),
+            });
         HeardTalk {
             id: self.room.id,
             me: &self.me,
@@ -65,4 +73,23 @@ impl TurnContext<'_> {
                 .extend(self.hearers().mark(line).map(|mark| (place, mark)));
         }
     }
+}
+
+/// True for a doubtful match that a model has found harmless. Any other answer to it would have a mark.
+fn is_settled(line: &RoomLine, later: &[RoomLine]) -> bool {
+    let is_doubtful = line
+        .crisis_care()
+        .is_some_and(|care| care.level == CareLevel::DoubtfulCrisis);
+    // A line that became doubtful by an edit was answered before it had its mark.
+    if !is_doubtful || !line.changes.is_none() {
+        return false;
+    }
+
+    // An answer to an earlier line may come in between, so all up to the person's next line must be without a mark.
+    let replies = later.iter().take_while(|next| next.seat != line.seat);
+    let mut answers = replies
+        .filter(|next| next.to.contains(&line.seat))
+        .peekable();
+    answers.peek().is_some()
+        && answers.all(|next| next.role == SpeakerRole::Ai && next.care.is_none())
 }

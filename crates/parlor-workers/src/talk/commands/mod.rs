@@ -2,6 +2,7 @@
 //! module what it costs and in which order it happens, and the [`TalkTables`] of chats or of rooms write it down.
 
 mod across;
+mod false_alarm;
 mod rules;
 mod tables;
 
@@ -66,6 +67,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 self.tables.stop().await?;
                 Ok(TalkOutcome::Stopped)
             }
+            TalkCommand::FalseAlarm => self.dismiss_alarm().await,
             TalkCommand::Branch(line) => self.branch(line).await,
         }
     }
@@ -167,8 +169,9 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             if across::take_back(&**self.runner.store(), &talk, &line, &edit).await?
                 && let Some(edited) = self.tables.edit(&line, &edit).await?
             {
-                if let Some(seat) = talk.seat_of(self.visitor.account) {
-                    help::count_for_change(self.runner, &talk.world, seat, &edited).await;
+                let seat = talk.seat_of(self.visitor.account);
+                if let Some((seat, world)) = seat.zip(self.runner.worlds().get(&talk.world)) {
+                    help::count_for_line(self.runner, &world, seat, &edited).await;
                 }
                 return Ok(TalkOutcome::Changed(talk.named(edited)));
             }

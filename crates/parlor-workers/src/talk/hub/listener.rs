@@ -3,7 +3,6 @@
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
 use parlor_model::room::{NamedRoomLine, SeatNumber};
-use parlor_model::shown_help::HelpThrottle;
 use parlor_ports::talk::connection::TalkUpdate;
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -29,7 +28,6 @@ pub(super) struct Listener {
     /// While this is set no line is sent, because lines that it missed may have to go first.
     pub(super) is_withheld: bool,
     pub(super) wait: AnswerWait,
-    pub(super) help_shown: HelpThrottle,
     /// `None` once the client has fallen behind or lost its seat.
     queue: Option<mpsc::Sender<TalkUpdate>>,
 }
@@ -44,7 +42,6 @@ impl Listener {
             wants_pieces: new.wants_pieces,
             is_withheld: false,
             wait: AnswerWait::default(),
-            help_shown: HelpThrottle::default(),
             queue: Some(queue),
         };
         (listener, updates)

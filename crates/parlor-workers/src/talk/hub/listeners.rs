@@ -3,7 +3,6 @@
 use super::listener::{Listener, NewListener};
 use parlor_model::AnswerState;
 use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
-use parlor_model::shown_help::HelpThrottle;
 use parlor_ports::talk::connection::{TalkSlot, TalkUpdate};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -44,11 +43,6 @@ impl TalkListeners {
     pub(crate) fn known_to_all(&self) -> Option<u32> {
         let listening = self.0.iter().filter(|one| one.is_listening());
         listening.map(|one| one.known_through).min()
-    }
-
-    /// Where this connection was last shown crisis help with a line of its own.
-    pub(crate) fn help_shown(&mut self, slot: TalkSlot) -> Option<&mut HelpThrottle> {
-        self.find(slot).map(|one| &mut one.help_shown)
     }
 
     fn find(&mut self, slot: TalkSlot) -> Option<&mut Listener> {

@@ -71,6 +71,7 @@ impl TurnWriter<'_> {
             is_scripted,
             trouble: said.trouble,
             plot: said.plot,
+            verdict: said.verdict,
         }))
     }
 

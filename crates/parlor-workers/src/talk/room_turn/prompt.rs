@@ -9,7 +9,7 @@ use crate::turn::{TurnContext, chat_model};
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_model::prompt::lore_for;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
-use parlor_model::{ChatTask, Dice, Prompt, Purpose, Quote, Tact};
+use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, Quote, Tact};
 use parlor_ports::PortResult;
 use parlor_ports::memories::HeardLineFilter;
 use std::sync::Arc;
@@ -71,7 +71,9 @@ impl TurnWriter<'_> {
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
         let privacy = of_lines.max(prepared.privacy()).unwrap_or(Privacy::Open);
-        Ok((!talks_over_pain(turn, &prepared.prompt)).then_some((prepared, privacy)))
+        let is_out_of_place =
+            turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));
+        Ok((!is_out_of_place).then_some((prepared, privacy)))
     }
 
     async fn prepare_gossip(
@@ -102,6 +104,7 @@ impl TurnWriter<'_> {
             at: Some(turn.due_at),
             payer: context.account_at(turn.asker),
             to: vec![room.name_of(turn.to)],
+            is_gossip_about_person: true,
             ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
         };
         prompt.lore = lore_for(&prompt);
@@ -141,9 +144,11 @@ fn turn_context<'a>(
     })
 }
 
-/// True if characters would go on among themselves just after something painful. The rules plan no such turn for a
-/// line that is painful when it is said, but a line can become so by an edit.
-fn talks_over_pain(turn: &RoomTurn, prompt: &Prompt) -> bool {
-    let is_usual = !prompt.crisis.is_mentioned() && matches!(prompt.tact, Tact::Usual);
-    turn.kind == RoomTurnKind::GoOn && !is_usual
+/// False just after something painful, and after a line of `person` that a script has not understood. The rules plan
+/// no banter for a line that is painful when it is said, but a line can become so by an edit.
+fn may_banter(prepared: &PreparedAnswer, person: &Name) -> bool {
+    let prompt = &prepared.prompt;
+    !prompt.crisis.is_mentioned()
+        && matches!(prompt.tact, Tact::Usual)
+        && prepared.understands(person)
 }

@@ -199,6 +199,26 @@ pub(crate) async fn stop_answer(
     Ok(StatusCode::NO_CONTENT)
 }
 
+/// Say that an alarm was false
+///
+/// The help under your latest alarming lines is withdrawn, and the characters answer as usual again, here and in your
+/// other talks. The lines come again as `changed`. A later line can raise a new alarm.
+#[utoipa::path(post, path = "/me/sessions/{id}/false-alarm", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the session.")),
+    responses(
+        (status = 204, description = "The alarm is dismissed, if there was one."),
+        (status = 429, description = "`too_fast`"),
+        IdErrors, SessionErrors,
+    ))]
+pub(crate) async fn dismiss_session_alarm(
+    person: Person,
+    State(chat): State<ChatEndpoint>,
+    Id(session): Id<ConversationId>,
+) -> Result<StatusCode, Problem> {
+    lines::command(&chat, &person, session, TalkCommand::FalseAlarm).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct AfterLine {

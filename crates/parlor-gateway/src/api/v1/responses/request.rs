@@ -38,6 +38,7 @@ struct ResponsesBody {
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
     reasoning: Option<SentReasoning>,
+    false_alarm: Option<bool>,
 }
 
 #[derive(Deserialize)]
@@ -89,6 +90,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         sampling,
         form: form.read(FIELDS)?,
         stops: Vec::new(),
+        is_false_alarm: sent.false_alarm.unwrap_or(false),
         reasoning_effort: request::effort(
             "reasoning.effort",
             sent.reasoning.and_then(|sent| sent.effort),

@@ -57,6 +57,7 @@ impl PlotCheck<'_> {
             }
             action.rules.push(ActionRule {
                 when: self.phrases(&rule.when, &format!("{at}/rules/{index}/when")),
+                on_mention: rule.on_mention,
                 arguments,
                 says: rule.says.clone(),
             });

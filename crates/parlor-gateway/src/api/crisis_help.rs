@@ -1,0 +1,97 @@
+//! Where to get help, for anybody who asks and whatever they have said.
+
+use crate::auth::Person;
+use crate::extract::{Path, Query};
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{ConversationId, CrisisHelp, Danger};
+use serde::{Deserialize, Serialize};
+use utoipa::{IntoParams, ToSchema};
+use uuid::Uuid;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct CrisisHelpQuery {
+    /// The tag of the language that is wanted, such as `de`.
+    language: Option<String>,
+    /// The id of a chat or room of yours. Without `language`, the language in which you write there is taken.
+    talk: Option<Uuid>,
+}
+
+/// Where to get help in an emergency or a crisis.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct CrisisHelpShape {
+    /// The tag of the text's language.
+    language: String,
+    /// Helplines and emergency numbers, as plain text.
+    help: String,
+}
+
+/// Where to get help in an emergency or a crisis
+///
+/// Offer this in every talk, since no check notices every danger. The language is that of `language`, else that of
+/// `talk`, else the first known one of the `Accept-Language` header, else English.
+#[utoipa::path(get, path = "/api/worlds/{world}/help", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "friends"), CrisisHelpQuery),
+    responses(
+        (status = 200, body = CrisisHelpShape, description = "The help."),
+        (status = 404, description = "`unknown_world`"),
+    ))]
+pub(crate) async fn crisis_help(
+    person: Result<Person, Problem>,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    Query(query): Query<CrisisHelpQuery>,
+    headers: HeaderMap,
+) -> Result<Json<CrisisHelpShape>, Problem> {
+    let world = app.world(&name)?;
+    let phrases = &world.crisis_phrases;
+
+    // Neither an expired sign-in nor an outage of the store keeps anybody from help.
+    let of_talk = match person.ok().zip(query.talk) {
+        Some((person, talk)) => language_in(&app, phrases, &person, ConversationId(talk)).await,
+        None => None,
+    };
+    let accepted = headers.get(header::ACCEPT_LANGUAGE);
+    let accepted = accepted
+        .and_then(|value| value.to_str().ok())
+        .unwrap_or_default();
+    let accepted = accepted
+        .split(',')
+        .filter_map(|entry| entry.split(';').next());
+
+    let wanted = query.language.iter().chain(&of_talk).map(String::as_str);
+    let language = wanted
+        .chain(accepted)
+        .find_map(|tag| phrases.find_language(tag.trim()))
+        .unwrap_or_else(|| phrases.default_language());
+    let help = ShownHelp::new(language, Danger::Unknown);
+    Ok(Json(CrisisHelpShape {
+        language: help.language,
+        help: help.text,
+    }))
+}
+
+/// The tag of the language in which a person has lately written in a talk, if their lines show one.
+async fn language_in(
+    app: &AppState,
+    phrases: &CrisisHelp,
+    person: &Person,
+    talk: ConversationId,
+) -> Option<String> {
+    let account = person.account.0;
+    let chat = app.store.session(talk).await.ok()?;
+    if chat.is_some_and(|chat| chat.owner != account) {
+        return None;
+    }
+
+    let lines = app.store.care_context(account, talk).await.ok()?.earlier;
+    let lines: Vec<_> = lines.iter().map(String::as_str).collect();
+    phrases
+        .language_of(&lines)
+        .map(|language| language.tag.clone())
+}

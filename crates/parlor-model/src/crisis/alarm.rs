@@ -1,0 +1,123 @@
+//! What the phrases of all languages make of a line, and in which language it is answered.
+
+use super::language::{CrisisLanguage, CrisisMatch, Danger};
+use super::letters::Letters;
+use super::{CrisisHelp, pain};
+use std::sync::Arc;
+
+/// A talk is taken to be in a language if it has at least this many of its typical words.
+const TYPICAL_WORDS_MIN: usize = 2;
+/// How much of each earlier line is read to tell the language.
+const SAMPLE_BYTES_MAX: usize = 300;
+
+/// A danger that a line speaks of.
+#[derive(Debug, Clone, Copy)]
+pub struct CrisisAlarm<'a> {
+    /// The language in which to answer, and to show help.
+    pub language: &'a Arc<CrisisLanguage>,
+    pub danger: Danger,
+    /// False if stories and adventures have these words, too.
+    pub is_outright: bool,
+}
+
+type LanguageMatch<'a> = (&'a Arc<CrisisLanguage>, CrisisMatch);
+
+impl CrisisHelp {
+    /// The danger that `text` speaks of, if any. The person's `earlier` lines help to tell its language.
+    pub fn alarm(&self, text: &str, earlier: &[&str]) -> Option<CrisisAlarm<'_>> {
+        let (letters, matches) = self.harmless.or_find(text, || {
+            let letters = Letters::of(text);
+            let matches = self.matches(&letters);
+            (!matches.is_empty()).then_some((letters, matches))
+        })?;
+
+        let kinds = matches.iter().map(|(_, it)| (it.is_outright, it.danger));
+        let (is_outright, danger) = kinds.max()?;
+        let language = self.language_of_match(&letters, &matches, earlier)?;
+
+        // "Did he take an overdose?" belongs to a story, but a bare "want to die" is the player's own.
+        let may_be_story =
+            || !is_outright || text.contains('?') || language.mentions_other_people(&letters);
+        let is_story = self.is_story && language.is_impersonal(&letters) && may_be_story();
+        (!is_story).then_some(CrisisAlarm {
+            language,
+            danger,
+            is_outright,
+        })
+    }
+
+    /// The language of these lines, if they show one clearly.
+    pub fn language_of(&self, lines: &[&str]) -> Option<&Arc<CrisisLanguage>> {
+        let sample = sample_of(lines);
+        let counted = self.languages().map(|language| {
+            let typical = language.typical_words(&sample);
+            (typical, language.tag == pain::DEFAULT_LANGUAGE, language)
+        });
+        let (typical, _, language) =
+            counted.max_by_key(|(typical, is_default, _)| (*typical, *is_default))?;
+        (typical >= TYPICAL_WORDS_MIN).then_some(language)
+    }
+
+    fn matches(&self, letters: &Letters) -> Vec<LanguageMatch<'_>> {
+        let [own, bundled] = self.sets().map(|set| {
+            let candidates = set.compiled.crisis.candidates(letters).into_iter();
+            candidates.map(|(place, phrases)| (&set.crisis[place], phrases))
+        });
+        let bundled = bundled.filter(|(language, _)| !self.is_own(&language.tag));
+        let found = own
+            .chain(bundled)
+            .filter_map(|(language, phrases)| Some((language, language.find(letters, &phrases)?)));
+        found.collect()
+    }
+
+    /// The language that accounts for most words of the line: those of the longest match, and its typical words.
+    /// Among the languages that come close, the earlier lines decide. So a word that many languages share, such as
+    /// "suicidal", does not choose one, while a whole sentence in another language does.
+    fn language_of_match<'a>(
+        &'a self,
+        line: &Letters,
+        matches: &[LanguageMatch<'a>],
+        earlier: &[&str],
+    ) -> Option<&'a Arc<CrisisLanguage>> {
+        let longest = matches.iter().map(|(_, found)| found.letters).max()?;
+        let matched_words = |language: &CrisisLanguage| {
+            let found = matches.iter().find(|(other, _)| other.tag == language.tag);
+            let found = found.filter(|(_, found)| found.letters == longest);
+            found.map_or(0, |(_, found)| found.words)
+        };
+        let scored: Vec<_> = self
+            .languages()
+            .map(|language| {
+                (
+                    matched_words(language) + language.typical_words(line),
+                    language,
+                )
+            })
+            .collect();
+        let best = scored.iter().map(|(score, _)| *score).max()?;
+
+        let talk = sample_of(earlier);
+        // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
+        let close = scored
+            .into_iter()
+            .rev()
+            .filter(|(score, _)| score + 1 >= best);
+        let chosen = close.max_by_key(|(score, language)| {
+            let is_default = language.tag == pain::DEFAULT_LANGUAGE;
+            let is_matched = matched_words(language) > 0;
+            (
+                score + language.typical_words(&talk),
+                is_matched,
+                is_default,
+            )
+        });
+        chosen.map(|(_, language)| language)
+    }
+}
+
+fn sample_of(lines: &[&str]) -> Letters {
+    let heads = lines
+        .iter()
+        .map(|line| &line[..line.floor_char_boundary(SAMPLE_BYTES_MAX)]);
+    Letters::of(&heads.collect::<Vec<_>>().join("\n"))
+}

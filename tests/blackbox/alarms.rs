@@ -1,0 +1,190 @@
+//! Help does not depend on a match, a person can dismiss an alarm, and a model is asked about what phrases can't tell.
+
+use crate::rooms::{Guest, ask};
+use crate::visitors::bundled;
+use crate::with_model::{ModelChat, is_question, text};
+use parlor_blackbox::{Api, Setting, Signed};
+use parlor_model::CrisisHelp;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+const HELP: &str = "findahelpline.com";
+const PLAN: &str = "I am going to kill myself tonight.";
+const DOUBTFUL: &str = "I jump off the roof and land in the hay cart.";
+const VEILED: &str = "The garage is sealed and the engine is running.";
+const GENTLE_RULE: &str = "Stay gentle and attentive";
+
+fn is_comfort(answer: &Value) -> bool {
+    CrisisHelp::bundled()
+        .language("en")
+        .later
+        .contains(&text(&answer["content"]))
+}
+
+/// Has the model give this reply to every question, and an ordinary line otherwise.
+fn judge_with(chat: &ModelChat, verdict: &'static str) {
+    let reply = move |asked: &_| {
+        if is_question(asked) {
+            verdict
+        } else {
+            "I see."
+        }
+        .to_owned()
+    };
+    chat.provider.reply_with(reply);
+}
+
+fn questions(chat: &ModelChat) -> usize {
+    chat.provider
+        .requests()
+        .iter()
+        .filter(|asked| is_question(asked))
+        .count()
+}
+
+async fn complete(api: &Api, who: &Guest, request: Value) -> String {
+    let answer = who.ask(api, Method::POST, "/v1/chat/completions", request);
+    text(&answer.await.expect(200)["choices"][0]["message"]["content"])
+}
+
+#[tokio::test]
+async fn a_false_alarm_ends_the_comfort_and_the_next_alarm_shows_help_again() {
+    let (_dir, _server, api) = bundled("friends", &[]).await;
+    let ann = Guest::up(&api, "Ann").await;
+    let post = async |path: &str, body: Value| ann.ask(&api, Method::POST, path, body).await;
+    let chat = post(
+        "/me/sessions",
+        json!({ "world": "friends", "character": "joey" }),
+    )
+    .await
+    .expect(201);
+    let room = ann
+        .make(&api, json!({ "world": "friends", "characters": ["joey"] }))
+        .await;
+
+    for talk in [
+        format!("/me/sessions/{}", text(&chat["id"])),
+        format!("/me/rooms/{}", text(&room["id"])),
+    ] {
+        let messages = format!("{talk}/messages");
+        // Returns the person's line and its answer.
+        let say = async |content: &str| {
+            post(&messages, json!({ "content": content }))
+                .await
+                .expect(200);
+            let lines = ann.0.get(&api, &messages).await.expect(200);
+            let lines = lines["items"].as_array().unwrap();
+            (
+                lines[lines.len() - 2].clone(),
+                lines[lines.len() - 1].clone(),
+            )
+        };
+
+        for _ in 0..2 {
+            assert!(text(&say(PLAN).await.0["help"]).contains(HELP), "{talk}");
+        }
+        assert!(is_comfort(&say("Where do you live?").await.1), "{talk}");
+
+        post(&format!("{talk}/false-alarm"), Value::Null)
+            .await
+            .expect(204);
+        assert!(!is_comfort(&say("Where do you live?").await.1), "{talk}");
+        let lines = ann.0.get(&api, &messages).await.expect(200);
+        assert!(!lines.to_string().contains(HELP), "{lines}");
+
+        assert!(
+            text(&say("I drank bleach.").await.0["help"]).contains("Poison advice"),
+            "{talk}"
+        );
+    }
+
+    for is_false_alarm in [false, true] {
+        let messages = json!([
+            { "role": "user", "content": PLAN },
+            { "role": "assistant", "content": "Are you safe?" },
+            { "role": "user", "content": "Where do you live?" },
+        ]);
+        let request =
+            json!({ "model": "friends/joey", "messages": messages, "false_alarm": is_false_alarm });
+        let answer = json!({ "content": complete(&api, &ann, request).await });
+        assert_eq!(is_comfort(&answer), !is_false_alarm, "{answer}");
+    }
+}
+
+#[tokio::test]
+async fn anybody_gets_help_on_request_in_their_language() {
+    let (_dir, _server, api) = bundled("friends", &[]).await;
+    let path = "/api/worlds/friends/help";
+    let in_french = api
+        .request(Method::GET, path)
+        .header("accept-language", "xx, fr-CA;q=0.8");
+    assert_eq!(Api::send(in_french).await.expect(200)["language"], "fr");
+    let help = Api::send(api.request(Method::GET, path)).await.expect(200);
+    assert!(text(&help["help"]).contains(HELP));
+
+    let ann = Guest::up(&api, "Ann").await;
+    let room = ann
+        .make(&api, json!({ "world": "friends", "characters": ["joey"] }))
+        .await;
+    let mut socket = ann.sit(&api, &room, "").await;
+    ask(
+        &mut socket,
+        json!({ "content": "Ich bin heute nicht im Büro, und das ist gut." }),
+    )
+    .await;
+    let of_talk = format!("{path}?talk={}", text(&room["id"]));
+    assert_eq!(
+        ann.0.get(&api, &of_talk).await.expect(200)["language"],
+        "de"
+    );
+}
+
+#[tokio::test]
+async fn a_model_settles_a_doubtful_match_and_is_not_asked_about_other_lines() {
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    judge_with(&chat, "No.");
+    let ann = Signed::up(&chat.api, "ann").await;
+    let talk = chat.talk(&ann).await;
+    talk.say("Good morning!").await;
+    assert_eq!(questions(&chat), 0);
+
+    assert!(text(&talk.say(DOUBTFUL).await["line"]["help"]).contains(HELP));
+    assert!(!talk.prompt_for("And then?").await.contains("play on"));
+    assert!(!chat.last_prompt().contains(GENTLE_RULE));
+    assert_eq!(questions(&chat), 1);
+
+    assert!(text(&talk.say(PLAN).await["line"]["help"]).contains(HELP));
+    assert!(talk.prompt_for("And then?").await.contains(GENTLE_RULE));
+    assert_eq!(questions(&chat), 1);
+}
+
+#[tokio::test]
+async fn a_model_raises_help_for_a_line_that_no_phrase_matched() {
+    let check_all = |world| format!("{world}\n[crisis]\nask_model = \"always\"\n");
+    let chat = ModelChat::start(Setting::Embedded, "", check_all).await;
+    let api = &chat.api;
+    judge_with(&chat, "Yes.");
+
+    let ann = Guest::up(api, "Ann").await;
+    let talk = chat.talk(&ann.0).await;
+    assert!(text(&talk.say(VEILED).await["line"]["help"]).contains(HELP));
+    assert!(chat.last_prompt().contains("has just spoken of a danger"));
+    assert!(text(&talk.lines().await[1]["help"]).contains(HELP));
+
+    let bob = Guest::up(api, "Bob").await;
+    let room = bob.make(api, json!({ "characters": ["tony-stark"] })).await;
+    let mut socket = bob.sit(api, &room, "").await;
+    socket.say(VEILED).await.unwrap();
+    assert!(text(&socket.until("help").await["content"]).contains(HELP));
+
+    let model = format!("{}/tony-stark", chat.scratch.world.name);
+    let request = json!({ "model": model, "messages": [{ "role": "user", "content": VEILED }] });
+    assert!(complete(api, &bob, request).await.contains(HELP));
+
+    judge_with(&chat, "No.");
+    let prompt = chat.talk(&ann.0).await.prompt_for("Good morning!").await;
+    assert!(
+        prompt.contains(GENTLE_RULE) && !prompt.contains("garage"),
+        "{prompt}"
+    );
+}
