@@ -99,7 +99,7 @@ services:
   # Begins runs and tells who is where. 8000 is the usual port, 3008 the world's own.
   master:
     <<: *role
-    command: [run, gateway, --world=hogwarts, --no-migrate]
+    command: [run, gateway, --world=hogwarts, --no-migrate, --quiet]
     # For the key that signs access tokens.
     volumes: ["secrets:/run/secrets:ro", "gateway:/data"]
     ports:
@@ -108,37 +108,37 @@ services:
 
   library:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=library, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=library, --no-migrate, --quiet]
     ports: ["127.0.0.1:3001:8000"]
 
   gryffindor:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate, --quiet]
     ports: ["127.0.0.1:3002:8000"]
 
   hut:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=hut, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=hut, --no-migrate, --quiet]
     ports: ["127.0.0.1:3003:8000"]
 
   greenhouse:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate, --quiet]
     ports: ["127.0.0.1:3004:8000"]
 
   muggle-world:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate, --quiet]
     ports: ["127.0.0.1:3005:8000"]
 
   platform:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=platform, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=platform, --no-migrate, --quiet]
     ports: ["127.0.0.1:3006:8000"]
 
   pitch:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=pitch, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=pitch, --no-migrate, --quiet]
     ports: ["127.0.0.1:3007:8000"]
 
   # Sends what a killed place left behind.
@@ -146,7 +146,7 @@ services:
     <<: *role
     command: [run, relay, --world=hogwarts, --no-migrate]
 
-  # Prints each scene: who leaves which place, and where they are sent.
+  # Prints each scene: who leaves which place, and where they are sent. The roles are quiet, so it appears once.
   owl-post:
     extends:
       file: deploy/compose/parts.yaml

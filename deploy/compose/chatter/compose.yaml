@@ -49,7 +49,7 @@ services:
 
   gateway:
     <<: *role
-    command: [run, gateway, --world=chatter, --no-migrate]
+    command: [run, gateway, --world=chatter, --no-migrate, --quiet]
     # For the key that signs access tokens.
     volumes: ["gateway:/data"]
     ports:
@@ -62,19 +62,19 @@ services:
   # Sees off bots of which nothing is heard any more.
   directory:
     <<: *role
-    command: [run, directory, --world=chatter, --no-migrate]
+    command: [run, directory, --world=chatter, --no-migrate, --quiet]
 
   # Twenty bots a container; as many containers as one likes. Each bot names itself.
   bots:
     <<: *role
-    command: [run, bot, --world=chatter, --count=20, --no-migrate]
+    command: [run, bot, --world=chatter, --count=20, --no-migrate, --quiet]
 
   # Five that talk by a Markov chain.
   markov:
     <<: *role
-    command: [run, bot, --world=chatter, --count=5, --dialect=markov, --no-migrate]
+    command: [run, bot, --world=chatter, --count=5, --dialect=markov, --no-migrate, --quiet]
 
-  # Prints what is said.
+  # Prints what is said. The roles are quiet, so each line appears once, and in order.
   transcript:
     extends:
       file: ../parts.yaml

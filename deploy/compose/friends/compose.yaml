@@ -49,7 +49,7 @@ services:
 
   gateway:
     <<: *role
-    command: [run, gateway, --world=friends, --no-migrate]
+    command: [run, gateway, --world=friends, --no-migrate, --quiet]
     # For the key that signs access tokens.
     volumes: ["gateway:/data"]
     ports:
@@ -61,25 +61,25 @@ services:
 
   jobs:
     <<: *role
-    command: [run, jobs, --world=friends, --no-migrate]
+    command: [run, jobs, --world=friends, --no-migrate, --quiet]
 
   ross:
     <<: *role
-    command: [run, character, --world=friends, --name=Ross, --no-migrate]
+    command: [run, character, --world=friends, --name=Ross, --no-migrate, --quiet]
 
   rachel:
     <<: *role
-    command: [run, character, --world=friends, --name=Rachel, --no-migrate]
+    command: [run, character, --world=friends, --name=Rachel, --no-migrate, --quiet]
 
   joey:
     <<: *role
-    command: [run, character, --world=friends, --name=Joey, --no-migrate]
+    command: [run, character, --world=friends, --name=Joey, --no-migrate, --quiet]
 
   chandler:
     <<: *role
-    command: [run, character, --world=friends, --name=Chandler, --no-migrate]
+    command: [run, character, --world=friends, --name=Chandler, --no-migrate, --quiet]
 
-  # Prints what is said.
+  # Prints what is said. The roles are quiet, so each line appears once, and in order.
   transcript:
     extends:
       file: ../parts.yaml

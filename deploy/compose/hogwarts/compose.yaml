@@ -112,7 +112,7 @@ services:
   # Begins runs and tells who is where. 8000 is the usual port, 3008 the world's own.
   master:
     <<: *role
-    command: [run, gateway, --world=hogwarts, --no-migrate]
+    command: [run, gateway, --world=hogwarts, --no-migrate, --quiet]
     # For the key that signs access tokens.
     volumes: ["gateway:/data"]
     ports:
@@ -121,43 +121,43 @@ services:
 
   library:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=library, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=library, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3001:8000"
 
   gryffindor:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=gryffindor, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3002:8000"
 
   hut:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=hut, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=hut, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3003:8000"
 
   greenhouse:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=greenhouse, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3004:8000"
 
   muggle-world:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=muggle-world, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3005:8000"
 
   platform:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=platform, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=platform, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3006:8000"
 
   pitch:
     <<: *role
-    command: [run, place, --world=hogwarts, --name=pitch, --no-migrate]
+    command: [run, place, --world=hogwarts, --name=pitch, --no-migrate, --quiet]
     ports:
       - "127.0.0.1:3007:8000"
 
@@ -166,7 +166,7 @@ services:
     <<: *role
     command: [run, relay, --world=hogwarts, --no-migrate]
 
-  # Prints each scene: who leaves which place, and where they are sent.
+  # Prints each scene: who leaves which place, and where they are sent. The roles are quiet, so it appears once.
   owl-post:
     extends:
       file: ../parts.yaml
