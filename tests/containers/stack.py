@@ -63,8 +63,8 @@ class Stack:
     def containers(self, service: str) -> list[str]:
         return self.compose("ps", "--quiet", service).stdout.split()
 
-    def log(self, service: str) -> str:
-        return self.compose("logs", "--no-log-prefix", service).stdout
+    def log(self, *services: str) -> str:
+        return self.compose("logs", "--no-log-prefix", *services).stdout
 
     def doctor(self, service: str, *flags: str) -> list[dict[str, Any]]:
         """The findings of `parlor doctor` in a container, which is not told the world."""

@@ -37,6 +37,7 @@ class Image(unittest.TestCase):
             docker("restart", name)
 
             until("Marla can sign in again", lambda: api.sign_in("marla"))
+            docker("exec", name, "parlor", "backup", "/data/today.backup")
             log = docker("logs", name)
             self.assertNotIn("WARN", log.stdout + log.stderr)
 

@@ -74,6 +74,22 @@ class Friends(World):
             all_ten_lines(api, interrupted)
             self.assertEqual(lines_of(api, waiting), before)
 
+            self.back_up_and_restore(stack)
+            self.assertEqual(lines_of(api, waiting), before)
+            all_ten_lines(api, api.get("/start-convo-bro")["conversationId"])
+
+    def back_up_and_restore(self, stack):
+        backup = str(stack.checkout / "today.backup")
+        stack.run_in("postgres", "pg_dump", "--username=parlor", "--format=custom", "--file=/tmp/today.backup")
+        stack.compose("cp", "postgres:/tmp/today.backup", backup)
+
+        stack.compose("down", "--volumes")
+        stack.up("postgres")
+        stack.compose("cp", backup, "postgres:/tmp/today.backup")
+        stack.run_in("postgres", "pg_restore", "--username=parlor", "--dbname=parlor", "/tmp/today.backup")
+        stack.up()
+        stack.run_in("gateway", "parlor", "restore", "--rouse")
+
     def test_friends_lose_nothing_when_two_of_three_broker_nodes_are_killed_in_turn(self):
         nodes = ["rabbitmq", "rabbitmq-2", "rabbitmq-3"]
         with deployment(file_of("friends"), dotenv="PARLOR_PACE=3s\n") as stack:
@@ -158,6 +174,7 @@ class Hogwarts(World):
         master = stack.api("master", 3008)
         self.await_more_scenes(stack)
         self.assert_healthy(stack, "master", "hogwarts")
+        self.assertEqual(SCENE.findall(stack.log("library", "hut", "platform", "master")), [], "scenes appear once")
 
         stack.compose("kill", "hut")
         self.assert_doctor_misses(stack, "master", "place hut")
