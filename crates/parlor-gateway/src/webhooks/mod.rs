@@ -13,7 +13,7 @@ use parking_lot::Mutex;
 use parlor_model::{Clock, http};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
-use parlor_ports::webhooks::{Webhook, WebhookDelivery};
+use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind};
 use parlor_ports::worlds::Worlds;
 use reqwest::{StatusCode, header};
 use ring::hmac;
@@ -36,7 +36,9 @@ const BATCH_TIME_MAX: Duration = Duration::from_secs(5);
 const TAKEN_FOR: TimeDelta = TimeDelta::seconds(20);
 /// The delay in seconds after each successive failure; the last applies to all further ones.
 const PAUSES: [i64; 8] = [1, 2, 5, 15, 60, 300, 1_800, 3_600];
-const GIVEN_UP_AFTER: TimeDelta = TimeDelta::days(3);
+/// An event is given up when it fails after this many tries, which take three days with these pauses. Its age doesn't
+/// count, because the server may have been off, and the lines of a new branch are as old as their originals.
+const TRIES_MAX: u32 = 80;
 /// The longest `Retry-After` that is obeyed in full.
 const WAIT_MAX: Duration = Duration::from_secs(24 * 60 * 60);
 
@@ -58,6 +60,22 @@ impl WebhookEndpoint {
     fn pause_end(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         Some(*self.quiet_until.lock()).filter(|until| *until > now)
     }
+}
+
+/// The `webhook-id` of a delivery. It is derived from the event and not from the delivery's number, because numbers
+/// start again after a restore or a move to another store.
+fn message_id(webhook: Uuid, delivery: &WebhookDelivery) -> String {
+    let kind = match delivery.kind {
+        WebhookKind::Line => "line",
+        WebhookKind::Mood => "mood",
+        WebhookKind::Ending => "ending",
+        WebhookKind::LineChanged => "line changed",
+        WebhookKind::LineDeleted => "line deleted",
+        WebhookKind::Deletion => "deletion",
+    };
+    let time = delivery.at.timestamp_micros();
+    let event = format!("{}/{kind}/{}/{time}", delivery.talk, delivery.order);
+    format!("msg_{}", Uuid::new_v5(&webhook, event.as_bytes()).simple())
 }
 
 /// Formats a secret as receivers' libraries expect it.
@@ -170,14 +188,14 @@ impl WebhookSender {
             {
                 let failures = (delivery.tries as usize).clamp(1, PAUSES.len());
                 let usual = self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]);
-                due_again = Some(endpoint.pause_end(usual).unwrap_or(usual));
                 tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook delivery failed");
+                if delivery.tries < TRIES_MAX {
+                    due_again = Some(endpoint.pause_end(usual).unwrap_or(usual));
+                } else {
+                    tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
+                }
             }
-            let is_hopeless = due_again.is_some_and(|due| due - delivery.at > GIVEN_UP_AFTER);
-            if is_hopeless {
-                tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
-            }
-            ends.push((delivery.number, due_again.filter(|_| !is_hopeless)));
+            ends.push((delivery.number, due_again));
         }
         ends
     }
@@ -194,9 +212,7 @@ impl WebhookSender {
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
         };
-        let cause = format!("{}/{}", delivery.talk, delivery.number);
-        let id = Uuid::new_v5(&webhook.id, cause.as_bytes());
-        let id = format!("msg_{}", id.simple());
+        let id = message_id(webhook.id, delivery);
         let time = self.clock.now().timestamp();
         let body = event.to_string();
         let key = hmac::Key::new(hmac::HMAC_SHA256, &webhook.secret);
@@ -239,5 +255,43 @@ impl WebhookSender {
             self.store.remove_webhook(id).await?;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use parlor_model::ConversationId;
+
+    #[test]
+    fn a_message_id_depends_on_the_event_and_not_on_the_deliverys_number() {
+        let id_after = |change: fn(&mut WebhookDelivery)| {
+            let mut delivery = WebhookDelivery {
+                number: 1,
+                kind: WebhookKind::Line,
+                talk: ConversationId(Uuid::from_u128(7)),
+                in_room: false,
+                world: None,
+                line: None,
+                order: 1,
+                at: DateTime::UNIX_EPOCH,
+                tries: 1,
+            };
+            change(&mut delivery);
+            message_id(Uuid::nil(), &delivery)
+        };
+        let original = id_after(|_| {});
+
+        assert_eq!(id_after(|delivery| delivery.number = 9), original);
+        assert_eq!(id_after(|delivery| delivery.tries = 2), original);
+        assert_ne!(id_after(|delivery| delivery.order = 5), original);
+        assert_ne!(
+            id_after(|delivery| delivery.kind = WebhookKind::Mood),
+            original
+        );
+        assert_ne!(
+            id_after(|delivery| delivery.at += TimeDelta::milliseconds(1)),
+            original
+        );
     }
 }
