@@ -113,9 +113,10 @@ async fn renewed_tokens_in_the_issuers_shapes_keep_sign_in_and_name() {
              audience = ['game', 'https://game.example']"
         );
         let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
-        let mut all = json!([claims, claims, claims, claims]);
+        let mut all = json!([claims, claims, claims, claims, claims]);
         all[2][session] = "another".into();
         all[3][audience] = "another".into();
+        all[4]["sts"] = "pending".into();
         let issued = python(&chat.scratch.dir(), RENEW, &[url, &all.to_string()]).await;
         let issued: Value = serde_json::from_str(&issued).unwrap();
         *keys.lock() = issued["keys"].clone();
@@ -136,6 +137,7 @@ async fn renewed_tokens_in_the_issuers_shapes_keep_sign_in_and_name() {
             );
         }
         get(3, "/me").await.expect(401);
+        get(4, "/me").await.expect(401);
         assert!(issuer.received()[0].headers["user-agent"].starts_with("parlor/"));
     }
 }

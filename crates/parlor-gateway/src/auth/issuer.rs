@@ -165,6 +165,13 @@ impl Issuer {
             let why = "is not valid yet: compare the clocks of issuer and server";
             return Err(refused(why));
         }
+        // Clerk issues such tokens while a person still has a step to complete, such as choosing an organization.
+        if claims["sts"] == "pending" {
+            return Err(refused(
+                "belongs to an unfinished sign-in: complete it at the issuer",
+            ));
+        }
+
         let subject = claims["sub"].as_str().filter(|subject| !subject.is_empty());
         let subject = subject.ok_or_else(|| refused("has no 'sub': it must name its user"))?;
         let name = claim(&claims, &options.name_claim);
