@@ -1,7 +1,9 @@
-//! Copies the whole database while it is in use.
+//! Works on whole database files: copies them while they are in use, checks them, and prepares them for a restore.
 
+use crate::migrate;
+use parlor_model::private;
 use parlor_ports::{PortError, PortResult};
-use rusqlite::{Connection, OpenFlags};
+use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -21,12 +23,86 @@ pub async fn backup(from: PathBuf, to: PathBuf) -> PortResult<()> {
 }
 
 fn copy(from: &Path, to: &Path) -> rusqlite::Result<()> {
+    open_existing(from)?.execute("VACUUM INTO ?1", [to.to_string_lossy()])?;
+    Ok(())
+}
+
+fn open_existing(file: &Path) -> rusqlite::Result<Connection> {
     // Not read-only: if the last writer died, its log must be recovered first.
     let flags = OpenFlags::SQLITE_OPEN_READ_WRITE | OpenFlags::SQLITE_OPEN_NO_MUTEX;
-    let connection = Connection::open_with_flags(from, flags)?;
+    let connection = Connection::open_with_flags(file, flags)?;
     connection.busy_timeout(BUSY)?;
+    Ok(connection)
+}
+
+/// Moves everything from a database's write-ahead log into its main file.
+///
+/// # Errors
+/// Fails if the database is damaged or can't be written.
+pub fn checkpoint(file: &Path) -> PortResult<()> {
+    let done = open_existing(file)
+        .and_then(|connection| connection.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)"));
+    done.map_err(|error| PortError::terminal("checkpoint", error))
+}
+
+/// Brings the schema of a database that no store has open up to date, without saving a copy of it.
+///
+/// # Errors
+/// Fails if a newer version of the program wrote the database, or it can't be written.
+pub fn migrate_file(file: &Path) -> PortResult<()> {
+    let migrated = || migrate::migrate(&mut open_existing(file)?);
+    migrated().map_err(|fault| fault.at("migrate"))
+}
+
+/// Saves a copy of the database beside it, and logs where. If there is no room for one, the upgrade goes ahead
+/// without it, and the log says so. `version` is the number of migrations that the database has.
+pub(crate) fn save_before_upgrade(connection: &Connection, version: usize) {
+    let Some(file) = connection.path().filter(|path| !path.is_empty()) else {
+        return;
+    };
+    let copy = format!("{file}.schema-{version}.backup");
+    let part = PathBuf::from(format!("{copy}.{}.part", std::process::id()));
+
+    match save(connection, Path::new(file), &part).and_then(|()| Ok(std::fs::rename(&part, &copy)?))
+    {
+        Ok(()) => tracing::warn!(
+            "upgrading the store. A copy that the earlier version can open is at '{copy}': delete it when you no \
+             longer need a way back"
+        ),
+        Err(error) => {
+            // The file may never have been created.
+            let _ = std::fs::remove_file(&part);
+            tracing::warn!(%error, "upgrading the store without a copy, because none can be saved");
+        }
+    }
+}
+
+fn save(connection: &Connection, file: &Path, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
+    // The upgrade itself may need as much room again.
+    let disk = rustix::fs::statvfs(file)?;
+    if disk.f_bavail.saturating_mul(disk.f_frsize) / 2 < file.metadata()?.len() {
+        return Err("less than twice the store's size is free on its disk".into());
+    }
+
+    let copy = private::create(to)?;
     connection.execute("VACUUM INTO ?1", [to.to_string_lossy()])?;
-    Ok(())
+    Ok(copy.sync_all()?)
+}
+
+/// Describes the first damage that is found in a database, which may be in use. Returns `None` if there is none, or
+/// if the file can't be read for another reason.
+pub fn damage_in(file: &Path) -> Option<String> {
+    let verdict = open_existing(file).and_then(|connection| {
+        connection.query_row("PRAGMA quick_check(1)", [], |row| row.get::<_, String>(0))
+    });
+    match verdict {
+        Ok(verdict) => (verdict != "ok").then(|| verdict.replace('\n', " ")),
+        Err(error) => {
+            let code = error.sqlite_error_code()?;
+            matches!(code, ErrorCode::DatabaseCorrupt | ErrorCode::NotADatabase)
+                .then(|| error.to_string())
+        }
+    }
 }
 
 /// Checks that a file is an intact Parlor database.

@@ -1,5 +1,6 @@
 //! Bringing the tables up to date.
 
+use crate::backup;
 use crate::fault::{Fault, Result};
 use rusqlite::Connection;
 use rusqlite_migration::{M, Migrations};
@@ -71,6 +72,15 @@ pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
             ALL.len()
         ))),
     }
+}
+
+/// Applies the pending migrations, after saving a copy of the database if an earlier version has used it.
+pub(crate) fn save_and_migrate(conn: &mut Connection) -> Result<()> {
+    let applied = ALL.len() - pending(conn)?.len();
+    if applied > 0 && applied < ALL.len() {
+        backup::save_before_upgrade(conn, applied);
+    }
+    migrate(conn)
 }
 
 /// Applies the pending migrations. If another process does so at the same time, the slower one finds the work done.

@@ -53,7 +53,7 @@ impl Upkeep for SqliteStore {
     }
 
     async fn migrate(&self) -> PortResult<()> {
-        let migrated = self.writer.alone(migrate::migrate).await;
+        let migrated = self.writer.alone(migrate::save_and_migrate).await;
         migrated.map_err(|fault| fault.at("migrate"))
     }
 

@@ -1,6 +1,6 @@
 //! `parlor account`: the people who sign in. Works beside a running server.
 
-use super::open_store;
+use super::store_reader::{self, StoreAccess};
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
 use clap::Subcommand;
@@ -88,7 +88,11 @@ pub(crate) struct AccountCreateArgs {
 
 pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Result<ExitStatus> {
     let cache = resolve::cache(&config.settings)?;
-    let store = open_store(config).await?;
+    let access = match command {
+        AccountCommand::List { .. } => StoreAccess::Read,
+        _ => StoreAccess::Write,
+    };
+    let store = store_reader::open(config, access).await?;
     let done = match command {
         AccountCommand::List { json } => list(&*store, json).await,
         AccountCommand::Create(args) => create(&*store, args).await,

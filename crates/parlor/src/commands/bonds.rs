@@ -1,7 +1,7 @@
 //! `parlor bonds`: who speaks to whom, how often and how warmly. Reads the store, so it works with and without a running
 //! server.
 
-use super::open_store;
+use super::read_store;
 use crate::known_world;
 use anyhow::bail;
 use chrono::{DateTime, Utc};
@@ -50,7 +50,7 @@ enum BondsFormat {
 }
 
 pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there are no bonds to read: see --store");
     }

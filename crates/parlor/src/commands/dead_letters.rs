@@ -1,6 +1,6 @@
 //! `parlor dead-letters`: messages that could not be handled.
 
-use super::open_store;
+use super::store_reader::{self, StoreAccess};
 use crate::args::{DeadLetterSelection, DeadLetters};
 use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use anyhow::bail;
@@ -21,13 +21,17 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
         DeadLetters::Replay(selection) | DeadLetters::Drop(selection) => &selection.which.world,
     };
     let named = name.as_deref().map(worlds::load).transpose()?;
-    let store = open_store(config).await?;
+    let access = match which {
+        DeadLetters::List { .. } => StoreAccess::Read,
+        _ => StoreAccess::Write,
+    };
+    let store = store_reader::open(config, access).await?;
     let world = match named {
         Some(world) => world,
         None => running_world(&*store).await?,
     };
     let world = config.settings.bus_prefix.on_one(world);
-    let bus = resolve::bus(&config.settings, &store, Arc::new(SystemClock)).await?;
+    let bus = resolve::bus(&config.settings, &store.store, Arc::new(SystemClock)).await?;
     bus.declare(&world.topology()).await?;
 
     let mut ended = ExitStatus::Success;

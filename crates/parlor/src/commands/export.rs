@@ -1,7 +1,7 @@
 //! `parlor export`: a conversation or a world to standard output. Reads the store, so it works with
 //! and without a running server.
 
-use super::open_store;
+use super::read_store;
 use crate::args::ExportFormat;
 use crate::{known_world, short_id};
 use anyhow::bail;
@@ -47,7 +47,7 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
     if args.audience && args.format != ExportFormat::Jsonl {
         bail!("--audience adds a field to JSON Lines: leave out --format");
     }
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to export: see --store");
     }

@@ -1,7 +1,7 @@
 //! `parlor key`: keys for worlds that are not open to everybody. Works alongside a running server, which applies
 //! every change at once.
 
-use super::open_store;
+use super::store_reader::{self, StoreAccess};
 use crate::known_world;
 use anyhow::{Context, bail};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -62,7 +62,11 @@ pub(crate) struct KeyCreateArgs {
 }
 
 pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let access = match command {
+        KeyCommand::List { .. } => StoreAccess::Read,
+        _ => StoreAccess::Write,
+    };
+    let store = store_reader::open(config, access).await?;
     let done = match command {
         KeyCommand::Create(args) => create(&*store, args).await,
         KeyCommand::List { json } => list(&*store, json).await,

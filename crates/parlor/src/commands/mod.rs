@@ -27,6 +27,7 @@ mod role_names;
 pub(crate) mod run;
 pub(crate) mod seed;
 pub(crate) mod service;
+mod store_reader;
 pub(crate) mod up;
 pub(crate) mod usage;
 pub(crate) mod watch;
@@ -35,18 +36,20 @@ pub(crate) mod world;
 
 use anyhow::Context;
 use parlor_console::direct_client;
-use parlor_model::SystemClock;
 use parlor_model::account::{Account, Username};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
-use parlor_server::process::resolve;
 use std::sync::Arc;
+use store_reader::{CommandStore, StoreAccess};
 
 /// Opens the store and brings its schema up to date.
 async fn open_store(config: &Config) -> anyhow::Result<Arc<dyn Store>> {
-    let store = resolve::store(&config.settings, Arc::new(SystemClock)).await?;
-    store.migrate().await?;
-    Ok(store)
+    Ok(store_reader::open(config, StoreAccess::Write).await?.store)
+}
+
+/// Opens the store for a command that changes nothing in it.
+async fn read_store(config: &Config) -> anyhow::Result<CommandStore> {
+    store_reader::open(config, StoreAccess::Read).await
 }
 
 /// The account that `--account` names.

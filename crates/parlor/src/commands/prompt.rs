@@ -1,7 +1,7 @@
 //! `parlor prompt`: shows the prompt that a language model would get for a line. Reads the store, calls no model,
 //! and works alongside a running server.
 
-use super::open_store;
+use super::read_store;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -37,7 +37,7 @@ pub(crate) struct PromptArgs {
 }
 
 pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
     let speaker = args.speaker.as_deref().map(|name| in_cast(&world, name));

@@ -1,7 +1,7 @@
 //! `parlor usage`: what language models were asked for, and what is left of the budgets. Reads the
 //! store, so it works with and without a running server.
 
-use super::open_store;
+use super::read_store;
 use crate::known_world;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -80,7 +80,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     if args.people {
         return of_people(config, &args).await;
     }
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     let only = match &args.world {
         Some(name) => {
             let known = known_world::find(&*store, name).await?;
@@ -113,7 +113,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
 /// Prints what each person has spent in the last `days`.
 async fn of_people(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStatus> {
     let limits = config.settings.spending_rules()?.limits;
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     let from = usage::first_day(SystemClock.now().date_naive(), args.days);
     let report = person_usage::report(&*store, None, from, limits).await?;
     store.close().await;

@@ -1,6 +1,6 @@
 //! `parlor webhook`: URLs that are notified of events in people's chats. Works alongside a running server.
 
-use super::open_store;
+use super::store_reader::{self, StoreAccess};
 use crate::known_world;
 use anyhow::{Context, bail};
 use clap::Subcommand;
@@ -48,7 +48,11 @@ pub(crate) enum WebhookCommand {
 }
 
 pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let access = match command {
+        WebhookCommand::List { .. } => StoreAccess::Read,
+        _ => StoreAccess::Write,
+    };
+    let store = store_reader::open(config, access).await?;
     let done = match command {
         WebhookCommand::Add { url, world, json } => add(&*store, url, world, json).await,
         WebhookCommand::List { json } => list(&*store, json).await,

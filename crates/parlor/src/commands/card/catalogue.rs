@@ -2,7 +2,7 @@
 //! add them to the cast or remove them within a second or two.
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_with};
-use crate::commands::open_store;
+use crate::commands::{open_store, read_store};
 use crate::known_world;
 use anyhow::{anyhow, bail};
 use chrono::{DateTime, Utc};
@@ -133,7 +133,7 @@ fn with_remedy(error: &CardImportError) -> String {
 }
 
 pub(super) async fn list(config: &Config, args: &ListArgs) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     let world = known_world::find(&*store, &args.world).await?.name;
     let listed = store.catalogue(&world).await;
     store.close().await;

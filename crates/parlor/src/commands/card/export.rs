@@ -1,7 +1,7 @@
 //! `parlor card export`: a character as a card for other programs.
 
 use super::{CardExportArgs, catalogue, read_file, read_with};
-use crate::commands::open_store;
+use crate::commands::read_store;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unreadable, unwritable};
@@ -51,7 +51,7 @@ async fn from_catalogue(
     who: &str,
     world: &World,
 ) -> anyhow::Result<Option<Arc<Card>>> {
-    let store = open_store(config).await?;
+    let store = read_store(config).await?;
     let listed = store.catalogue(&world.name).await?;
     let Some(found) = catalogue::pick(&world.name, &listed, who)? else {
         store.close().await;

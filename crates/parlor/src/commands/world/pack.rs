@@ -2,7 +2,7 @@
 
 use super::WorldExportArgs;
 use super::bundle::{BundledCharacter, WorldBundle, is_plain};
-use crate::commands::open_store;
+use crate::commands::read_store;
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{create, say, unwritable};
@@ -33,7 +33,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     };
     let mut packed = PackedCharacters::default();
     if !args.no_catalogue {
-        let store = open_store(config).await?;
+        let store = read_store(config).await?;
         let with_peoples = args.with_peoples_characters;
         let filled = add_catalogue(&mut bundle, &*store, &world, with_peoples).await;
         store.close().await;
