@@ -43,6 +43,7 @@ mod decode;
 mod error;
 mod history;
 mod ledger;
+mod own_objects;
 mod parameter;
 mod pooler;
 mod recent;
@@ -55,5 +56,6 @@ mod store;
 mod transfer;
 mod travel;
 
+pub use own_objects::{MIGRATIONS_TABLE, OwnObjects};
 pub use schema::schema_version;
 pub use store::{PostgresOptions, PostgresStore};

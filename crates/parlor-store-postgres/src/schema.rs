@@ -8,6 +8,8 @@ use sqlx::{Connection, PgConnection, SqlStr};
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+const READING: &str = "can't read the schema version";
+
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/migrations");
 static MIGRATIONS: LazyLock<Migrator> = LazyLock::new(migrator);
 
@@ -51,6 +53,24 @@ pub(crate) fn tables() -> Vec<&'static str> {
         .collect()
 }
 
+/// The SQL of these applied migrations, given by version with their checksums. Fails if one is not this program's.
+pub(crate) fn sql_of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Vec<&'static str>> {
+    let mut versions = applied.keys();
+    if let Some(version) = versions.find(|version| !MIGRATIONS.version_exists(**version)) {
+        return Err(newer(READING, *version));
+    }
+
+    let mut all = Vec::new();
+    for known in MIGRATIONS.iter() {
+        match applied.get(&known.version) {
+            Some(sum) if **sum != *known.checksum => return Err(edited(READING, known.version)),
+            Some(_) => all.push(known.sql.as_str()),
+            None => {}
+        }
+    }
+    Ok(all)
+}
+
 /// One process migrates at a time. A session remembers that a schema was missing until it next locks a table, so
 /// without the second statement it would create the schema that the process before it has just created.
 const LOCK_SQL: &str = "
@@ -73,30 +93,26 @@ const RESTORED_CONVERSATIONS_SQL: &str =
 const RESTORED_WORDS_SQL: &str = "UPDATE words_done SET xact = '0', seq = 0 WHERE xact >= pg_snapshot_xmax(pg_current_snapshot())";
 
 impl PostgresStore {
-    /// Names of the migrations that are not applied.
-    pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
-        const WHAT: &str = "can't read the schema version";
-        let applied = self.with_transaction(WHAT, |mut transaction| async move {
+    /// The checksums of the applied migrations, by version.
+    pub(crate) async fn applied_migrations(&self) -> PortResult<HashMap<i64, Vec<u8>>> {
+        let applied = self.with_transaction(READING, |mut transaction| async move {
             let applied = applied(&mut transaction).await?;
             transaction.rollback().await?;
             Ok(applied)
         });
-        let applied = applied.await?;
-        if let Some(version) = applied
-            .keys()
-            .find(|version| !MIGRATIONS.version_exists(**version))
-        {
-            return Err(newer(WHAT, *version));
-        }
-        let mut pending = Vec::new();
-        for known in MIGRATIONS.iter() {
-            match applied.get(&known.version) {
-                None => pending.push(format!("{:04}_{}", known.version, known.description)),
-                Some(sum) if **sum != *known.checksum => return Err(edited(WHAT, known.version)),
-                Some(_) => {}
-            }
-        }
-        Ok(pending)
+        applied.await
+    }
+
+    /// Names of the migrations that are not applied.
+    pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
+        let applied = self.applied_migrations().await?;
+        sql_of(&applied)?;
+        let pending = MIGRATIONS
+            .iter()
+            .filter(|known| !applied.contains_key(&known.version));
+        Ok(pending
+            .map(|known| format!("{:04}_{}", known.version, known.description))
+            .collect())
     }
 
     /// Applies pending migrations. Uses a dedicated connection, so that the lock that keeps other processes from

@@ -1,8 +1,11 @@
 //! `parlor backup` and `parlor restore`: write all stored data to one file, and load it again. Servers may run
 //! during a backup, but not during a restore.
 
+mod contents;
+mod load;
 mod postgres;
 mod requeue;
+mod restore;
 mod transfer;
 
 use super::open_store;
@@ -15,7 +18,7 @@ use parlor_ports::store::Store;
 use parlor_server::config::{Config, redact};
 use parlor_server::process::{resolve, wiring};
 use parlor_server::worlds;
-use parlor_store_sqlite::{Location, SqliteOptions, check_file};
+use parlor_store_sqlite::{Location, SqliteOptions};
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io;
@@ -33,9 +36,12 @@ pub(crate) struct RestoreArgs {
     /// World files whose conversations to resume; bundled worlds and NAME.toml in this directory are found anyway
     #[arg(long = "world", value_name = "WORLD")]
     worlds: Vec<String>,
-    /// Replace what the store holds
+    /// Replace what the store holds, after saving it to a file
     #[arg(long)]
     replace: bool,
+    /// Don't save what is replaced
+    #[arg(long, requires = "replace")]
+    discard: bool,
 }
 
 /// Writes a backup to `file`, which must not exist yet. The file appears atomically.
@@ -43,19 +49,15 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
     if file.exists() {
         bail!("'{}' is there already: name another file", file.display());
     }
-    let part = with_suffix(file, ".part");
-    if part.exists() {
-        fs::remove_file(&part).with_context(|| format!("'{}' is in the way", part.display()))?;
-    }
-    // Private, because the backup holds everything that was said.
-    private::create(&part).with_context(|| unwritable(&part))?;
+
+    let part = ScratchFile::create(with_suffix(file, ".part"))?;
     let store = &config.settings.store;
     match resolve::sqlite(&config.settings)? {
-        Some(options) => from_sqlite(options, &part).await?,
-        None => postgres::dump(store, &part).await?,
+        Some(options) => from_sqlite(options, &part.0).await?,
+        None => postgres::dump(store, &part.0).await?,
     }
-    File::open(&part)?.sync_all()?;
-    fs::rename(&part, file)?;
+    part.rename_to(file)?;
+
     say(&format!(
         "{}: {} bytes of {}",
         file.display(),
@@ -91,6 +93,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     if let Some(file) = file.filter(|file| !file.is_file()) {
         bail!("there is no file '{}'", file.display());
     }
+
     // No server may use the store meanwhile. An empty store elsewhere is not the one that the data directory's
     // server uses.
     let is_apart = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
@@ -100,15 +103,11 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
         wiring::lock(&config.settings)?
     };
     if let Some(file) = file {
-        match resolve::sqlite(&config.settings)? {
-            Some(options) => to_sqlite(&options, file, replace)?,
-            None if check_file(file).is_ok() => {
-                transfer::into_postgres(&config.settings, file, replace).await?
-            }
-            None => postgres::load(&config.settings.store, file, replace).await?,
-        }
+        let restored = restore::run(&config.settings, file, &args).await;
+        restored.context("nothing was restored")?;
         say(&format!("restored from {}", file.display()))?;
     }
+
     let store = open_store(config).await?;
     if args.worlds.is_empty() {
         for name in store.worlds().await? {
@@ -145,49 +144,12 @@ async fn report_other_worlds(store: &dyn Store, worlds: &[Arc<World>]) -> anyhow
     Ok(())
 }
 
-fn to_sqlite(options: &SqliteOptions, file: &Path, replace: bool) -> anyhow::Result<()> {
-    let Location::File(path) = &options.location else {
-        bail!("a store in memory can't be restored: set --store");
-    };
-    let is_dump = postgres::is_dump(file);
-    if !is_dump && let Err(reason) = check_file(file) {
-        bail!(
-            "'{}' is not a backup of SQLite or PostgreSQL: {reason}",
-            file.display()
-        );
-    }
-    if path.exists() && !replace {
-        bail!(
-            "there is a database at '{}': stop the server and add --replace, which deletes what is in it",
-            path.display()
-        );
-    }
-    if let Some(dir) = path.parent() {
-        private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
-    }
-    let part = with_suffix(path, ".restoring");
-    let part = if is_dump {
-        tokio::task::block_in_place(|| transfer::into_sqlite(file, part))?
-    } else {
-        ScratchFile::copy_of(file, part)?
-    };
-    File::open(&part.0)?.sync_all()?;
-    // The log of the old database must not be applied to the new one.
-    for tail in ["-wal", "-shm"] {
-        match fs::remove_file(with_suffix(path, tail)) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error.into()),
-            _ => {}
-        }
-    }
-    Ok(fs::rename(&part.0, path)?)
-}
-
 /// A file that only its owner can read, deleted when this value is dropped.
-struct ScratchFile(PathBuf);
+pub(super) struct ScratchFile(pub(super) PathBuf);
 
 impl ScratchFile {
     /// Creates an empty file, replacing any left by an earlier attempt.
-    fn create(path: PathBuf) -> anyhow::Result<Self> {
+    pub(super) fn create(path: PathBuf) -> anyhow::Result<Self> {
         let emptied = private::create(&path).and_then(|file| file.set_len(0));
         emptied.with_context(|| unwritable(&path))?;
         Ok(Self(path))
@@ -198,6 +160,14 @@ impl ScratchFile {
         let mut to = private::create(&copy.0)?;
         io::copy(&mut File::open(file)?, &mut to).with_context(|| unwritable(&copy.0))?;
         Ok(copy)
+    }
+
+    /// Writes the file to disk, and keeps it under its final name.
+    pub(super) fn rename_to(self, path: &Path) -> anyhow::Result<()> {
+        let renamed = File::open(&self.0)
+            .and_then(|file| file.sync_all())
+            .and_then(|()| fs::rename(&self.0, path));
+        renamed.with_context(|| unwritable(path))
     }
 }
 

@@ -1,5 +1,6 @@
 //! The file of an archive: a header, then a line for each item.
 
+use crate::commands::backup::ScratchFile;
 use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
 use flate2::Compression;
@@ -50,7 +51,7 @@ struct ArchiveLine {
 pub(super) struct ArchiveWriter {
     out: BufWriter<GzEncoder<File>>,
     /// Its name until it is complete.
-    part: PathBuf,
+    part: ScratchFile,
     path: PathBuf,
     /// Locked, so that no other run takes the same names.
     dir: File,
@@ -79,8 +80,8 @@ impl ArchiveWriter {
             dir.display()
         );
         let path = free_name(dir, month)?;
-        let part = path.with_extension("gz.part");
-        let file = private::create(&part).with_context(|| unwritable(&part))?;
+        let part = ScratchFile::create(path.with_extension("gz.part"))?;
+        let file = private::create(&part.0).with_context(|| unwritable(&part.0))?;
         let mut out = BufWriter::new(GzEncoder::new(file, Compression::default()));
         writeln!(out, "{}", serde_json::to_string(&header)?)?;
         Ok(Self {
@@ -102,16 +103,19 @@ impl ArchiveWriter {
         };
         self.lines += 1;
         writeln!(self.out, "{}", serde_json::to_string(&line)?)
-            .with_context(|| unwritable(&self.part))
+            .with_context(|| unwritable(&self.part.0))
     }
 
     /// Puts the file on disk, reads it back, and gives it its name.
     pub(super) fn finish(self) -> anyhow::Result<PathBuf> {
         let gzip = self.out.into_inner().map_err(|error| error.into_error());
         gzip.and_then(|gzip| gzip.finish()?.sync_all())
-            .with_context(|| unwritable(&self.part))?;
-        ensure!(count_lines(&self.part)? == self.lines, damaged(&self.part));
-        fs::rename(&self.part, &self.path)?;
+            .with_context(|| unwritable(&self.part.0))?;
+        ensure!(
+            count_lines(&self.part.0)? == self.lines,
+            damaged(&self.part.0)
+        );
+        self.part.rename_to(&self.path)?;
         self.dir.sync_all()?;
         Ok(self.path)
     }

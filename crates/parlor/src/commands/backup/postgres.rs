@@ -1,67 +1,52 @@
 //! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
 
 use anyhow::{Context, bail};
-use parlor_console::output::unwritable;
-use parlor_model::private;
-use parlor_server::config::redact;
+use parlor_model::SystemClock;
+use parlor_ports::store::Upkeep;
+use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
 use std::process::Stdio;
+use std::sync::Arc;
 use tokio::process::Command;
 
-/// Dumps a consistent snapshot of the database into `file`.
+pub(super) async fn connect(store: &str) -> anyhow::Result<PostgresStore> {
+    let options = PostgresOptions::default();
+    Ok(PostgresStore::connect(store, options, Arc::new(SystemClock)).await?)
+}
+
+/// Dumps a consistent snapshot of the database into `file`, without the tables of other programs.
 pub(super) async fn dump(store: &str, file: &Path) -> anyhow::Result<()> {
     let mut command = command("pg_dump", store);
+    command.args(["--format=custom", "--no-owner", "--no-privileges"]);
+    for relation in foreign_relations(store).await? {
+        command.arg("--exclude-table").arg(relation);
+    }
+    command.arg("--file").arg(file);
+    run(command).await
+}
+
+async fn foreign_relations(store: &str) -> anyhow::Result<Vec<String>> {
+    let store = connect(store).await?;
+    let foreign = match store.own_objects().await {
+        Ok(own) if own.is_empty() => {
+            bail!("the database holds no store of Parlor's: check --store")
+        }
+        Ok(own) => store.foreign_relations(&own).await?,
+        Err(error) if error.is_retryable() => return Err(error.into()),
+        // A newer version has added tables that this one doesn't know, so nothing is left out.
+        Err(_) => Vec::new(),
+    };
+    store.close().await;
+    Ok(foreign)
+}
+
+/// Builds a command that reads a dump without connecting to a server.
+pub(super) fn reader(file: &Path, args: &[&str]) -> Command {
+    let mut command = Command::new("pg_restore");
+    command.args(args).arg(file).stdin(Stdio::null());
     command
-        .args(["--format=custom", "--no-owner", "--no-privileges"])
-        .arg("--file")
-        .arg(file);
-    run("pg_dump", command).await
-}
-
-/// Loads a dump in one transaction, all or nothing. With `replace` it replaces the existing data.
-pub(super) async fn load(store: &str, file: &Path, replace: bool) -> anyhow::Result<()> {
-    if replace {
-        return replace_all(store, file).await;
-    }
-    let mut command = command("pg_restore", store);
-    command.args(["--single-transaction", "--exit-on-error", "--no-owner"]);
-    command.arg("--no-privileges").arg(file);
-    run("pg_restore", command).await.with_context(|| {
-        format!(
-            "nothing was changed. If {} is not empty, stop the servers and add --replace, which \
-             deletes what is in it",
-            redact(store)
-        )
-    })
-}
-
-/// `pg_restore --clean` can't drop partitions one by one. So the whole dump is first converted to a script, which
-/// `psql` runs in the same transaction that drops the existing data.
-async fn replace_all(store: &str, file: &Path) -> anyhow::Result<()> {
-    let script = super::with_suffix(file, ".sql");
-    private::create(&script).with_context(|| unwritable(&script))?;
-    let loaded = load_by_script(store, file, &script).await;
-    // The script holds everything that was said.
-    if script.exists() {
-        std::fs::remove_file(&script)
-            .with_context(|| format!("remove '{}' by hand", script.display()))?;
-    }
-    loaded.context("nothing was changed")
-}
-
-async fn load_by_script(store: &str, file: &Path, script: &Path) -> anyhow::Result<()> {
-    let mut unpack = Command::new("pg_restore");
-    unpack.args(["--no-owner", "--no-privileges", "--file"]);
-    unpack.arg(script).arg(file).stdin(Stdio::null());
-    run("pg_restore", unpack).await?;
-    let mut load = command("psql", store);
-    load.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
-    load.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
-    let drop_all = "DROP SCHEMA public CASCADE; CREATE SCHEMA public";
-    load.args(["--command", drop_all, "--file"]).arg(script);
-    run("psql", load).await
 }
 
 /// Whether a file starts with a dump's signature.
@@ -93,12 +78,9 @@ pub(super) fn read_data(
     if ended.status.code().is_some_and(|code| code != 0)
         || (result.is_ok() && !ended.status.success())
     {
-        bail!(
-            "nothing was changed: {}",
-            String::from_utf8_lossy(&ended.stderr).trim()
-        );
+        bail!("{}", String::from_utf8_lossy(&ended.stderr).trim());
     }
-    result.context("nothing was changed")
+    result
 }
 
 fn not_installed(program: &str) -> String {
@@ -108,7 +90,7 @@ fn not_installed(program: &str) -> String {
 }
 
 /// Builds the command for a database. The password is passed in the environment, which other users can't see.
-fn command(program: &str, store: &str) -> Command {
+pub(super) fn command(program: &str, store: &str) -> Command {
     let (address, password) = without_password(store);
     let mut command = Command::new(program);
     command.arg("--dbname").arg(address).stdin(Stdio::null());
@@ -118,18 +100,23 @@ fn command(program: &str, store: &str) -> Command {
     command
 }
 
-async fn run(program: &str, mut command: Command) -> anyhow::Result<()> {
+pub(super) async fn run(command: Command) -> anyhow::Result<()> {
+    output_of(command).await.map(drop)
+}
+
+pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
+    let program = command.as_std().get_program().display().to_string();
     let ended = command
         .output()
         .await
-        .with_context(|| not_installed(program))?;
+        .with_context(|| not_installed(&program))?;
     if !ended.status.success() {
         let said = String::from_utf8_lossy(&ended.stderr);
         // The rest is the full text of the failed statement.
         let reason = said.split("Command was:").next().unwrap_or_default();
         bail!("{program}: {}", reason.trim());
     }
-    Ok(())
+    Ok(String::from_utf8_lossy(&ended.stdout).into_owned())
 }
 
 /// Splits an address into the address without its password, and the password.

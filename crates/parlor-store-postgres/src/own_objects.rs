@@ -1,0 +1,112 @@
+//! Tells Parlor's own objects from those of other programs, which may share its database and even its schema.
+
+use crate::schema;
+use crate::store::PostgresStore;
+use parlor_ports::{PortError, PortResult};
+use sqlx::{Connection, Error, PgConnection};
+use std::collections::{BTreeSet, HashMap};
+
+/// The table in which the applied migrations are recorded.
+pub const MIGRATIONS_TABLE: &str = "_sqlx_migrations";
+/// How the names of the monthly partitions of `messages` begin. They are created while a server runs.
+const PARTITION_PREFIX: &str = "messages_y";
+
+/// Every table and view outside of PostgreSQL's own schemas: its name, its quoted name with the schema, and whether it
+/// is in the schema that has the table of migrations.
+const RELATIONS_SQL: &str = "
+SELECT c.relname::text, format('%I.%I', n.nspname, c.relname),
+       n.oid IN (SELECT relnamespace FROM pg_class WHERE oid = to_regclass('_sqlx_migrations'))
+FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'";
+
+/// The names of the objects that some of Parlor's migrations create. Indexes, constraints and triggers are not listed,
+/// because they belong to their tables.
+#[derive(Debug, Default)]
+pub struct OwnObjects {
+    pub tables: BTreeSet<&'static str>,
+    pub views: BTreeSet<&'static str>,
+    pub sequences: BTreeSet<&'static str>,
+    pub functions: BTreeSet<&'static str>,
+}
+
+impl OwnObjects {
+    /// The objects of a store that has applied these migrations, given by version with their checksums.
+    ///
+    /// # Errors
+    /// Fails if one of the migrations is not this program's, because its objects are then unknown.
+    pub fn of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Self> {
+        let mut objects = Self::default();
+        for sql in schema::sql_of(applied)? {
+            objects.tables.insert(MIGRATIONS_TABLE);
+            for (kind, name) in sql.lines().filter_map(created_by) {
+                match kind {
+                    "TABLE" => objects.tables.insert(name),
+                    "VIEW" => objects.views.insert(name),
+                    "SEQUENCE" => objects.sequences.insert(name),
+                    "FUNCTION" => objects.functions.insert(name),
+                    _ => false,
+                };
+            }
+        }
+        Ok(objects)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.tables.is_empty()
+    }
+
+    /// Returns true if the table, partition or view of this name is Parlor's.
+    pub fn has_relation(&self, name: &str) -> bool {
+        let month = name.strip_prefix(PARTITION_PREFIX);
+        let is_partition = month.is_some_and(|month| {
+            month.len() == "2026m01".len() && month.chars().all(|c| c.is_ascii_digit() || c == 'm')
+        });
+        self.tables.contains(name)
+            || self.views.contains(name)
+            || (is_partition && !self.is_empty())
+    }
+}
+
+/// The kind and the unquoted name of the object that a line of a migration creates.
+fn created_by(line: &'static str) -> Option<(&'static str, &'static str)> {
+    let rest = line.strip_prefix("CREATE ")?;
+    let rest = rest.strip_prefix("OR REPLACE ").unwrap_or(rest);
+    let mut words = rest.split([' ', '(', ';']);
+    Some((words.next()?, words.next()?.trim_matches('"')))
+}
+
+impl PostgresStore {
+    /// Parlor's objects in this database. The result is empty if the store has never been migrated.
+    ///
+    /// # Errors
+    /// Fails if the store is unavailable, or has a migration that this program doesn't know.
+    pub async fn own_objects(&self) -> PortResult<OwnObjects> {
+        OwnObjects::of(&self.applied_migrations().await?)
+    }
+
+    /// The quoted names, with their schemas, of the tables and views in this database that are not in `own`.
+    ///
+    /// # Errors
+    /// Fails if the store is unavailable.
+    pub async fn foreign_relations(&self, own: &OwnObjects) -> Result<Vec<String>, PortError> {
+        const WHAT: &str = "can't list the database's tables";
+        let mut connection = self.private_connection(WHAT).await?;
+        let relations = self.relations(&mut connection).await;
+        let relations = relations.map_err(|error| self.failed(WHAT, &error))?;
+
+        let is_foreign =
+            |(name, _, in_our_schema): &Relation| !(*in_our_schema && own.has_relation(name));
+        let foreign = relations.into_iter().filter(is_foreign);
+        Ok(foreign.map(|(_, quoted, _)| quoted).collect())
+    }
+
+    async fn relations(&self, connection: &mut PgConnection) -> Result<Vec<Relation>, Error> {
+        let mut transaction = connection.begin_with(self.begin_sql()).await?;
+        sqlx::query_as(RELATIONS_SQL)
+            .fetch_all(&mut *transaction)
+            .await
+    }
+}
+
+/// A row of [`RELATIONS_SQL`].
+type Relation = (String, String, bool);

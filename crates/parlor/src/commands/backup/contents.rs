@@ -1,0 +1,154 @@
+//! Reads the table of contents of a PostgreSQL dump, as `pg_restore --list --verbose` prints it, and chooses Parlor's
+//! entries. A dump from an earlier release, or one made by hand, also holds whatever else was in the database.
+
+use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
+use std::collections::HashSet;
+
+/// The kinds of entries that belong to another entry, such as a table. Kinds of two words come before those that
+/// they begin with.
+const PARTS: [&str; 13] = [
+    "COMMENT",
+    "TABLE DATA",
+    "TABLE ATTACH",
+    "INDEX ATTACH",
+    "INDEX",
+    "FK CONSTRAINT",
+    "CHECK CONSTRAINT",
+    "CONSTRAINT",
+    "DEFAULT",
+    "TRIGGER",
+    "SEQUENCE SET",
+    "SEQUENCE OWNED BY",
+    "SEQUENCE",
+];
+/// The kinds of entries that are recognized by their names.
+const OBJECTS: [&str; 4] = ["TABLE", "VIEW", "FUNCTION", "SCHEMA"];
+
+pub(super) struct DumpContents<'a>(Vec<DumpEntry<'a>>);
+
+struct DumpEntry<'a> {
+    line: &'a str,
+    id: &'a str,
+    kind: &'static str,
+    schema: &'a str,
+    name: &'a str,
+    depends_on: Vec<&'a str>,
+}
+
+impl<'a> DumpContents<'a> {
+    /// Entries of other kinds than those that Parlor creates are left out.
+    pub(super) fn parse(listing: &'a str) -> Self {
+        let mut entries = Vec::new();
+        let mut lines = listing.lines().peekable();
+        while let Some(line) = lines.next() {
+            let dependencies = lines
+                .peek()
+                .and_then(|next| next.strip_prefix(";\tdepends on:"));
+            entries.extend(DumpEntry::parse(line, dependencies.unwrap_or_default()));
+        }
+        Self(entries)
+    }
+
+    /// The schemas that have the tables by which a store of Parlor's is recognized.
+    pub(super) fn stores(&self) -> Vec<&'a str> {
+        let has_table = |schema: &str, name: &str| {
+            let mut tables = self.0.iter().filter(|entry| entry.kind == "TABLE");
+            tables.any(|entry| entry.schema == schema && entry.name == name)
+        };
+        let migrated = self
+            .0
+            .iter()
+            .filter(|entry| entry.kind == "TABLE" && entry.name == MIGRATIONS_TABLE);
+        let schemas = migrated.map(|entry| entry.schema);
+        schemas
+            .filter(|schema| has_table(schema, "conversations") && has_table(schema, "outbox"))
+            .collect()
+    }
+
+    /// The first of Parlor's tables for which the dump has no data, as in a dump of the schema alone.
+    pub(super) fn table_without_data(
+        &self,
+        schema: &str,
+        own: &OwnObjects,
+    ) -> Option<&'static str> {
+        let has_data = |table: &str| {
+            let mut data = self
+                .0
+                .iter()
+                .filter(|entry| entry.kind == "TABLE DATA" && entry.schema == schema);
+            // The rows of `messages` are in its partitions.
+            data.any(|entry| {
+                entry.name == table || (table == "messages" && entry.name.starts_with("messages_"))
+            })
+        };
+        own.tables.iter().copied().find(|table| !has_data(table))
+    }
+
+    /// A list for `pg_restore --use-list` with Parlor's objects in `schema`, and everything that belongs only to them.
+    pub(super) fn list_of(&self, schema: &str, own: &OwnObjects) -> String {
+        let schemas = self.0.iter().filter(|entry| entry.kind == "SCHEMA");
+        let schemas: HashSet<_> = schemas.map(|entry| entry.id).collect();
+        let candidates: Vec<_> = self
+            .0
+            .iter()
+            .filter(|entry| entry.schema == schema)
+            .collect();
+        let named = candidates.iter().filter(|entry| entry.is_named_in(own));
+        let mut chosen: HashSet<_> = named.map(|entry| entry.id).collect();
+
+        // A part may belong to another part, so the search is repeated until it finds no more.
+        loop {
+            let before = chosen.len();
+            for entry in candidates
+                .iter()
+                .filter(|entry| PARTS.contains(&entry.kind))
+            {
+                let mut owners = entry
+                    .depends_on
+                    .iter()
+                    .filter(|id| !schemas.contains(*id))
+                    .peekable();
+                if owners.peek().is_some() && owners.all(|id| chosen.contains(id)) {
+                    chosen.insert(entry.id);
+                }
+            }
+            if chosen.len() == before {
+                break;
+            }
+        }
+
+        let entries = candidates.iter().filter(|entry| chosen.contains(entry.id));
+        entries.flat_map(|entry| [entry.line, "\n"]).collect()
+    }
+}
+
+impl<'a> DumpEntry<'a> {
+    /// Parses a line such as `215; 1259 16390 TABLE public outbox parlor`.
+    fn parse(line: &'a str, dependencies: &'a str) -> Option<Self> {
+        let (id, rest) = line.split_once("; ").filter(|(id, _)| !id.is_empty())?;
+        let description = rest.splitn(3, ' ').nth(2)?;
+        let (kind, rest) = PARTS
+            .into_iter()
+            .chain(OBJECTS)
+            .find_map(|kind| Some((kind, description.strip_prefix(kind)?.strip_prefix(' ')?)))?;
+
+        let mut words = rest.split([' ', '(']);
+        Some(Self {
+            line,
+            id,
+            kind,
+            schema: words.next()?,
+            name: words.next()?,
+            depends_on: dependencies.split_whitespace().collect(),
+        })
+    }
+
+    fn is_named_in(&self, own: &OwnObjects) -> bool {
+        match self.kind {
+            "TABLE" | "VIEW" => own.has_relation(self.name),
+            "SEQUENCE" => own.sequences.contains(self.name),
+            "FUNCTION" => own.functions.contains(self.name),
+            _ => false,
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Loads a PostgreSQL dump into PostgreSQL. Only Parlor's own objects are read from the dump or dropped from the
+//! database, and everything happens in one transaction.
+
+use super::ScratchFile;
+use super::contents::DumpContents;
+use super::postgres::{command, output_of, reader, run};
+use anyhow::{Context, bail};
+use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
+use std::collections::{BTreeSet, HashMap};
+use std::path::Path;
+
+/// A dump that has been read to its end, and holds a store that this program can open.
+pub(super) struct CheckedDump {
+    /// The schema in which it has Parlor's objects.
+    schema: String,
+    /// The statements that create and fill those objects.
+    script: ScratchFile,
+}
+
+impl CheckedDump {
+    /// Checks `file`, and converts it to a script in the directory `scratch`. Needs no server.
+    pub(super) async fn read(file: &Path, scratch: &Path) -> anyhow::Result<Self> {
+        let name = file.display();
+        let listing = output_of(reader(file, &["--list", "--verbose"])).await?;
+        let contents = DumpContents::parse(&listing);
+        let schema = match contents.stores()[..] {
+            [schema] => schema,
+            [] => bail!("'{name}' is a dump of PostgreSQL, but not of a Parlor store"),
+            ref several => bail!(
+                "'{name}' holds several stores, in the schemas {}: restore one with pg_restore --schema",
+                several.join(", ")
+            ),
+        };
+
+        let only_migrations = [
+            "--data-only",
+            "--file=-",
+            "--schema",
+            schema,
+            "--table",
+            MIGRATIONS_TABLE,
+        ];
+        let migrations = output_of(reader(file, &only_migrations)).await?;
+        let own = OwnObjects::of(&applied_in(&migrations))
+            .with_context(|| format!("'{name}' can't be restored"))?;
+        if own.is_empty() {
+            bail!("'{name}' has Parlor's tables, but not their data");
+        }
+        if let Some(table) = contents.table_without_data(schema, &own) {
+            bail!("'{name}' is incomplete: it lacks the data of the table {table}");
+        }
+
+        let list = ScratchFile::create(scratch.join("restoring.list"))?;
+        std::fs::write(&list.0, contents.list_of(schema, &own))?;
+        let script = ScratchFile::create(scratch.join("restoring.sql"))?;
+        let mut convert = reader(file, &["--no-owner", "--no-privileges"]);
+        convert
+            .arg("--use-list")
+            .arg(&list.0)
+            .arg("--file")
+            .arg(&script.0);
+        run(convert).await?;
+
+        let schema = schema.to_owned();
+        Ok(Self { schema, script })
+    }
+
+    /// Drops the `existing` objects from the database at `store`, and creates the dump's in their place.
+    pub(super) async fn load(&self, store: &str, existing: &OwnObjects) -> anyhow::Result<()> {
+        let schema = format!("'{}'", self.schema.replace('\'', "''"));
+        let create_schema = format!(
+            "DO $do$ BEGIN IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = {schema}) THEN
+                EXECUTE format('CREATE SCHEMA %I', {schema});
+            END IF; END $do$"
+        );
+        // The script names its schema, which need not be the one in which this store's address looks for tables.
+        let check_schema = format!(
+            "RESET search_path;
+            DO $do$ BEGIN IF current_schema() IS DISTINCT FROM {schema} THEN
+                RAISE 'the backup is of the schema %, but this store uses %: change the user''s search_path',
+                    {schema}, current_schema();
+            END IF; END $do$"
+        );
+
+        let mut psql = command("psql", store);
+        psql.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
+        psql.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
+        for statement in drop_statements(existing)
+            .iter()
+            .chain([&create_schema, &check_schema])
+        {
+            psql.args(["--command", statement]);
+        }
+        psql.arg("--file").arg(&self.script.0);
+        run(psql).await.map_err(|error| {
+            if error.to_string().contains("other objects depend on") {
+                error.context("drop the views and foreign keys of other programs that refer to Parlor's tables")
+            } else {
+                error
+            }
+        })
+    }
+}
+
+/// Statements that drop these objects. They don't cascade, so they fail if another program's object depends on one.
+fn drop_statements(objects: &OwnObjects) -> Vec<String> {
+    let listed = |names: &BTreeSet<&str>| {
+        let quoted: Vec<_> = names.iter().map(|name| format!("\"{name}\"")).collect();
+        quoted.join(", ")
+    };
+    let kinds = [
+        ("VIEW", &objects.views),
+        ("TABLE", &objects.tables),
+        ("SEQUENCE", &objects.sequences),
+        ("FUNCTION", &objects.functions),
+    ];
+    let present = kinds.into_iter().filter(|(_, names)| !names.is_empty());
+    present
+        .map(|(kind, names)| format!("DROP {kind} IF EXISTS {}", listed(names)))
+        .collect()
+}
+
+/// The versions and checksums in the rows of the table of migrations, as `COPY` prints them.
+fn applied_in(rows: &str) -> HashMap<i64, Vec<u8>> {
+    let parse = |row: &str| {
+        let mut columns = row.split('\t');
+        let version = columns.next()?.parse().ok()?;
+        let hex = columns.find_map(|column| column.strip_prefix("\\\\x"))?;
+        let bytes = (0..hex.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(hex.get(at..at + 2)?, 16).ok());
+        Some((version, bytes.collect::<Option<_>>()?))
+    };
+    rows.lines().filter_map(parse).collect()
+}

@@ -1,0 +1,180 @@
+//! Puts a backup into a store. Each way checks the whole file first, then saves what the store holds, and only then
+//! replaces it in a single step, so a restore that fails or is killed leaves the store as it was.
+
+use super::load::CheckedDump;
+use super::{RestoreArgs, ScratchFile, postgres, transfer, with_suffix};
+use anyhow::{Context, bail};
+use parlor_console::output::say;
+use parlor_model::{Clock, SystemClock, private};
+use parlor_ports::store::Upkeep;
+use parlor_server::config::{Settings, redact};
+use parlor_server::data_dir;
+use parlor_server::process::resolve;
+use parlor_store_sqlite::{Location, PostgresRows, check_file, checkpoint, migrate_file};
+use std::fs;
+use std::io;
+use std::path::{Path, PathBuf};
+use tokio::task::block_in_place;
+
+const CANT_SAVE: &str =
+    "what the store holds can't be saved first (--discard replaces it without saving it)";
+
+pub(super) async fn run(
+    settings: &Settings,
+    file: &Path,
+    args: &RestoreArgs,
+) -> anyhow::Result<()> {
+    let sqlite = resolve::sqlite(settings)?;
+    if !postgres::is_dump(file)
+        && let Err(reason) = check_file(file)
+    {
+        bail!(
+            "'{}' is not a backup of SQLite or PostgreSQL: {reason}",
+            file.display()
+        );
+    }
+
+    // Reading a saved store leaves an empty log beside it, which SQLite removes after a checkpoint.
+    if fs::metadata(with_suffix(file, "-wal")).is_ok_and(|log| log.len() == 0) {
+        let _ = checkpoint(file);
+    }
+
+    match sqlite.map(|options| options.location) {
+        Some(Location::File(path)) => into_sqlite(&path, file, args),
+        Some(Location::Memory) => bail!("a store in memory can't be restored: set --store"),
+        None => into_postgres(settings, file, args).await,
+    }
+}
+
+fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<()> {
+    if path.exists() && !args.replace {
+        bail!(
+            "there is a database at '{}': stop the server and add --replace",
+            path.display()
+        );
+    }
+    if let Some(dir) = path.parent() {
+        private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
+    }
+
+    // The new database is complete, and has this program's schema, before the old one is touched.
+    let part = with_suffix(path, ".restoring");
+    let part = if postgres::is_dump(file) {
+        remove_logs_of(&part)?;
+        block_in_place(|| transfer::into_sqlite(file, part))?
+    } else {
+        copy_database(file, part)?
+    };
+    block_in_place(|| migrate_file(&part.0))
+        .with_context(|| format!("'{}' can't be restored", file.display()))?;
+
+    if path.exists() {
+        // This fails for a damaged database, whose log is then saved beside it.
+        let _ = checkpoint(path);
+        if !args.discard {
+            save_sqlite(path).context(CANT_SAVE)?;
+        }
+    }
+    // The log of the old database must not be applied to the new one.
+    remove_logs_of(path)?;
+    part.rename_to(path)
+}
+
+/// Copies an SQLite database, including the latest changes if they are still in a log beside it.
+fn copy_database(file: &Path, path: PathBuf) -> anyhow::Result<ScratchFile> {
+    remove_logs_of(&path)?;
+    let copy = ScratchFile::copy_of(file, path)?;
+    let log = with_suffix(file, "-wal");
+    if log.exists() {
+        let _copied_log = ScratchFile::copy_of(&log, with_suffix(&copy.0, "-wal"))?;
+        checkpoint(&copy.0).with_context(|| format!("'{}' can't be read", log.display()))?;
+    }
+    Ok(copy)
+}
+
+/// Copies the database byte by byte, because it may be damaged.
+fn save_sqlite(path: &Path) -> anyhow::Result<()> {
+    let saved = name_for_replaced(path.parent().unwrap_or(Path::new("")));
+    for tail in ["-wal", ""] {
+        let source = with_suffix(path, tail);
+        if source.exists() {
+            let part = ScratchFile::copy_of(&source, with_suffix(path, ".replaced.part"))?;
+            part.rename_to(&with_suffix(&saved, tail))?;
+        }
+    }
+    report_saved(&saved)
+}
+
+fn remove_logs_of(database: &Path) -> io::Result<()> {
+    for tail in ["-wal", "-shm", "-journal"] {
+        match fs::remove_file(with_suffix(database, tail)) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> anyhow::Result<()> {
+    let dir = &settings.data_dir;
+    data_dir::make(dir)?;
+    let store = postgres::connect(&settings.store).await?;
+    let existing = store.own_objects().await.context(
+        "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
+    )?;
+    let save_existing = async || {
+        if args.replace && !args.discard && !existing.is_empty() {
+            save_postgres(settings).await.context(CANT_SAVE)?;
+        }
+        anyhow::Ok(())
+    };
+
+    if postgres::is_dump(file) {
+        let dump = CheckedDump::read(file, dir).await?;
+        if !existing.is_empty() && !args.replace {
+            bail!(
+                "{} holds a store: stop the servers and add --replace",
+                redact(&settings.store)
+            );
+        }
+        save_existing().await?;
+        dump.load(&settings.store, &existing).await?;
+    } else {
+        // An earlier release's backup is migrated first, and the original must not change.
+        let copy = copy_database(file, dir.join("restoring.db"))?;
+        let rows = block_in_place(|| PostgresRows::open(&copy.0))?;
+        save_existing().await?;
+        store.migrate().await?;
+        store.import_tables(&rows, args.replace).await?;
+    }
+    store.close().await;
+    Ok(())
+}
+
+async fn save_postgres(settings: &Settings) -> anyhow::Result<()> {
+    let part = ScratchFile::create(settings.data_dir.join("replaced.part"))?;
+    postgres::dump(&settings.store, &part.0).await?;
+
+    let saved = name_for_replaced(&settings.data_dir);
+    part.rename_to(&saved)?;
+    report_saved(&saved)
+}
+
+/// An unused name in `dir` for a backup of the store that is about to be replaced.
+fn name_for_replaced(dir: &Path) -> PathBuf {
+    let time = SystemClock.now().format("%Y-%m-%d-%H%M%S");
+    let mut path = dir.join(format!("replaced-{time}.backup"));
+    let mut number = 1;
+    while path.exists() {
+        number += 1;
+        path = dir.join(format!("replaced-{time}.{number}.backup"));
+    }
+    path
+}
+
+fn report_saved(path: &Path) -> anyhow::Result<()> {
+    say(&format!(
+        "saved what the store held to {}: restore that file to go back, and delete it when you no longer need it",
+        path.display()
+    ))
+}
