@@ -135,7 +135,7 @@ impl Topics {
 
     pub(super) fn dead_letters_of(&self, world: &Slug) -> String {
         self.worlds.get(world).map_or_else(
-            || format!("{world}.dead-letters"),
+            || format!("{world}-dead-letters"),
             |topology| topology.dead_letters.clone(),
         )
     }

@@ -47,7 +47,7 @@ const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended('parlor wo
 /// The oldest server version that is tested.
 const OLDEST: &str = "15";
 const SERVER_SQL: &str = "
-SELECT current_setting('server_version'),
+SELECT current_setting('server_version'), current_setting('server_encoding'),
        current_setting('fsync')::boolean AND current_setting('full_page_writes')::boolean";
 /// Tables with many more rows than their statistics say. A plan that was made for an empty table reads all of it, often
 /// once for each key, and is kept until the next `ANALYZE`, which autovacuum may be minutes away from.
@@ -80,9 +80,15 @@ impl Upkeep for PostgresStore {
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         const WHAT: &str = "can't ask for the server's settings";
-        let (version, is_kept): (String, bool) =
+        let (version, encoding, is_kept): (String, String, bool) =
             self.one_row(WHAT, query!(SERVER_SQL), decode).await?;
         let mut report = ServerReport::of("PostgreSQL", &version, OLDEST);
+        if encoding != "UTF8" {
+            report.warn(
+                format!("the database's encoding is {encoding}, so some of what people write can't be stored or searched"),
+                "create a database with  createdb --encoding=UTF8 --template=template0  and restore a backup into it",
+            );
+        }
         if !is_kept {
             report.warn(
                 "fsync or full_page_writes is off: when the machine fails, the database may be lost",

@@ -97,6 +97,7 @@ pub(crate) async fn run(
     let named = worlds::load_all(&args.worlds)?;
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
+    findings.extend(disk::integrity(&config.settings));
     let gateway = gateway(url).await;
     if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
         findings.extend(models::findings(config, &or_default(named)?).await);
@@ -365,6 +366,11 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
 
 /// Checks for dead letters. `None` if they can't be read; another finding says why.
 async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
+    // The bus learns the name of the world's dead-letter queue from this, and creates nothing.
+    let mut topology = world.topology();
+    topology.inboxes.clear();
+    bus.add_routes(&topology).await.ok()?;
+
     let name = &world.name;
     let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
     let Some(oldest) = letters.first() else {

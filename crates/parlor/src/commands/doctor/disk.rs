@@ -1,9 +1,9 @@
-//! Can an SQLite store be written, and go on growing?
+//! Is an SQLite store intact, can it be written, and can it go on growing?
 
 use super::Finding;
 use parlor_server::config::Settings;
 use parlor_server::process::resolve;
-use parlor_store_sqlite::Location;
+use parlor_store_sqlite::{Location, damage_in};
 use rustix::fs::{Access, access, statvfs};
 use std::path::PathBuf;
 
@@ -20,6 +20,20 @@ fn database(settings: &Settings) -> Option<PathBuf> {
 /// Whether everything would run in one process with one database file, and that file doesn't exist yet.
 pub(super) fn is_new(settings: &Settings) -> bool {
     settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
+}
+
+/// Reads the whole database file, and reports damage. `None` if there is no file.
+pub(super) fn integrity(settings: &Settings) -> Option<Finding> {
+    let database = database(settings).filter(|path| path.is_file())?;
+    let name = database.display();
+    Some(match tokio::task::block_in_place(|| damage_in(&database)) {
+        None => Finding::good("file", format!("{name} is intact")),
+        Some(damage) => Finding::bad(
+            "file",
+            format!("{name} is damaged: {damage}"),
+            "stop the server, and restore the latest backup: parlor restore FILE --replace",
+        ),
+    })
 }
 
 /// Checks the disk. `None` if the store is on another machine's disk.
