@@ -81,6 +81,7 @@ mod runs;
 mod scene;
 mod service;
 mod shapes;
+mod slips;
 mod stored;
 mod talks;
 mod teaching;
