@@ -152,10 +152,12 @@ impl Auth {
         {
             return self.admit(&claims).await;
         }
-        let mut checked = self.verifier().read(token, self.clock.now());
+        let check = || self.verifier().read(token, self.clock.now());
+        let mut checked = check();
         if checked == Err(TokenError::UnknownKey) {
-            self.read_keys().await?;
-            checked = self.verifier().read(token, self.clock.now());
+            self.read_keys(|| check() != Err(TokenError::UnknownKey))
+                .await?;
+            checked = check();
         }
         checked.map_err(|error| invalid_token(error == TokenError::Expired))
     }
@@ -168,19 +170,26 @@ impl Auth {
         }
     }
 
-    /// Reloads the keys, unless that was just done. Concurrent callers wait for the same read, because many requests
-    /// tend to present a new key at once.
-    async fn read_keys(&self) -> PortResult<()> {
+    /// Reloads the keys, unless another caller's read has made the wanted key known or began after this call. A caller
+    /// that comes soon after a read waits for the next one, because its key may have been published in between.
+    async fn read_keys(&self, is_key_known: impl Fn() -> bool) -> PortResult<()> {
+        let asked_at = Instant::now();
         let mut last_fetch = self.last_fetch.lock().await;
-        if let Some((at, outcome)) = &*last_fetch
-            && at.elapsed() < KEY_FETCH_INTERVAL
-        {
-            return outcome.clone();
+        if is_key_known() {
+            return Ok(());
         }
+        if let Some((began_at, outcome)) = &*last_fetch {
+            if *began_at > asked_at {
+                return outcome.clone();
+            }
+            tokio::time::sleep(KEY_FETCH_INTERVAL.saturating_sub(began_at.elapsed())).await;
+        }
+
+        let began_at = Instant::now();
         let outcome = self.store.public_keys().await.map(|keys| {
             *self.keys.lock() = Some((Instant::now(), Verifier::of(&keys)));
         });
-        *last_fetch = Some((Instant::now(), outcome.clone()));
+        *last_fetch = Some((began_at, outcome.clone()));
         outcome
     }
 }

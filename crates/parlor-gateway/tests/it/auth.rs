@@ -16,7 +16,6 @@ use parlor_ports::accounts::{AccountStore, Grant, GrantKind, PasswordHash};
 use parlor_store_sqlite::SqliteOptions;
 use serde_json::Value;
 use std::sync::Arc;
-use std::time::Duration;
 use tower::ServiceExt;
 use uuid::Uuid;
 
@@ -191,8 +190,6 @@ async fn all_who_come_at_once_with_a_new_key_are_known() {
         .publish_key(other.public(), noon())
         .await
         .unwrap();
-    // By now the keys may be read again.
-    tokio::time::sleep(Duration::from_millis(1_050)).await;
     let token = bearer(&other.sign(&fixture.account, Uuid::nil(), Uuid::nil(), noon()));
     let headers = [("authorization", token.as_str())];
     let all = join_all((0..8).map(|_| fixture.get("/mine", &headers))).await;
