@@ -11,14 +11,21 @@ pub fn is_inside() -> bool {
     std::env::var_os("container").is_some_and(|value| !value.is_empty())
 }
 
-/// Explains why nothing answers at `address`, if it is a loopback address and this process runs in a container.
-/// `address` is a URL, or a host with an optional port.
-pub fn loopback_advice(address: &str) -> Option<String> {
-    let host = loopback_host(address).filter(|_| is_inside())?;
+/// Suggests why nothing answers at `address`, if this process runs in a container and the address is probably meant
+/// to lead to the host. `address` is a URL, or a host with an optional port.
+pub fn connection_advice(address: &str) -> Option<String> {
+    if !is_inside() {
+        return None;
+    }
+    if host_of(address)?.eq_ignore_ascii_case(HOST_NAME) {
+        return Some(format!(
+            "on Linux, the program must listen on another address than 127.0.0.1, and `docker run` needs \
+             --add-host {HOST_NAME}:host-gateway"
+        ));
+    }
+    let host = loopback_host(address)?;
     Some(format!(
-        "in a container, {host} is the container itself. For a program on the host, write {HOST_NAME} instead, let \
-         the program listen on an address other than 127.0.0.1, and on Linux start the container with \
-         --add-host {HOST_NAME}:host-gateway"
+        "in a container, {host} is the container itself. For a program on the host, write {HOST_NAME} instead"
     ))
 }
 
@@ -27,15 +34,18 @@ pub fn on_the_host(address: &str) -> Option<String> {
     Some(address.replacen(loopback_host(address)?, HOST_NAME, 1))
 }
 
-fn loopback_host(address: &str) -> Option<&str> {
+fn host_of(address: &str) -> Option<&str> {
     let after_scheme = address.split_once("://").map_or(address, |(_, rest)| rest);
     let after_user = after_scheme.rsplit('@').next()?;
     let authority = after_user.split(['/', '?', ',']).next()?;
-    let host = match authority.find(']') {
-        Some(end) => &authority[..=end],
-        None => authority.split(':').next()?,
-    };
+    match authority.find(']') {
+        Some(end) => Some(&authority[..=end]),
+        None => authority.split(':').next(),
+    }
+}
 
+fn loopback_host(address: &str) -> Option<&str> {
+    let host = host_of(address)?;
     let ip = host.trim_matches(['[', ']']).parse::<IpAddr>();
     let is_loopback = host.eq_ignore_ascii_case("localhost") || ip.is_ok_and(|ip| ip.is_loopback());
     is_loopback.then_some(host)

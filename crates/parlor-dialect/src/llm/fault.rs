@@ -162,7 +162,7 @@ impl ErrorContext<'_> {
         } else {
             let mut what = format!("can't be reached: {}", cause_of(error));
             if let Some(advice) =
-                container::loopback_advice(self.host).filter(|_| error.is_connect())
+                container::connection_advice(self.host).filter(|_| error.is_connect())
             {
                 what = format!("{what}; {advice}");
             }

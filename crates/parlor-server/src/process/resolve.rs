@@ -57,9 +57,9 @@ pub(crate) async fn store_of_server(
     Ok(Arc::new(store.with_faults(faults)))
 }
 
-/// Adds to the error of a failed connection that, in a container, a loopback address does not lead to the host.
+/// Adds to the error of a failed connection how a container reaches its host.
 fn with_advice(error: PortError, url: &str) -> PortError {
-    match container::loopback_advice(url) {
+    match container::connection_advice(url) {
         Some(advice) if error.is_retryable() => PortError::retryable(&error.to_string(), advice),
         _ => error,
     }

@@ -1,7 +1,7 @@
 //! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
 
 use anyhow::{Context, bail};
-use parlor_model::SystemClock;
+use parlor_model::{SystemClock, container};
 use parlor_ports::store::Upkeep;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use std::fs::File;
@@ -84,6 +84,12 @@ pub(super) fn read_data(
 }
 
 fn not_installed(program: &str) -> String {
+    if container::is_inside() {
+        return format!(
+            "{program} is not in this container: use the one in PostgreSQL's container, as \
+             docs/deploy/compose.md shows under \"Backups\""
+        );
+    }
     format!(
         "{program} can't be started: install PostgreSQL's client programs, as new as the server"
     )
