@@ -198,6 +198,12 @@ async fn the_gateway_shows_a_model_that_only_another_role_has() {
         shown().await == "openai:gpt-test"
     })
     .await;
+    let url = format!("--url={}", gateway.address().await);
+    let report = scratch.parlor(&["doctor", "--llm=none", &url]).await.out;
+    assert!(
+        report.contains("the role mind has other settings and calls openai:gpt-test"),
+        "{report}"
+    );
 
     mind.terminate().await;
     until("no model is shown", || async { shown().await.is_null() }).await;

@@ -168,7 +168,7 @@ async fn messages_are_not_consumed() {
     assert!(bound.bad("consumers").0.starts_with("nobody reads "));
     let (seen, remedy) = bound.bad("roles");
     assert!(
-        seen.contains("character rachel (it has never reported)"),
+        seen.contains("character rachel (stopped, or never started)"),
         "{seen}"
     );
     assert!(remedy.contains("parlor run"), "{remedy}");
@@ -259,7 +259,7 @@ async fn a_websocket_fails() {
     let apart = chat.doctor(&["--characters-addr=127.0.0.1:9"]).await;
     let (seen, _) = apart.bad("roles");
     assert!(
-        seen.ends_with("nobody is characters (it has never reported)"),
+        seen.ends_with("nobody is characters (stopped, or never started)"),
         "{seen}"
     );
 
@@ -305,7 +305,9 @@ async fn a_character_does_not_answer() {
             && !idle.0
             && idle.2.contains("parlor run mind")
             && !seen.0
-            && seen.1.ends_with("nobody is mind (it has never reported)")
+            && seen
+                .1
+                .ends_with("nobody is mind (stopped, or never started)")
     })
     .await;
     let _mind = chat.role("mind", &[]).await;
@@ -414,7 +416,10 @@ async fn a_place_of_a_travelling_world_is_down() {
     }
     for down in ["hut", "garden", "pitch", "town", "station"] {
         assert!(
-            seen.contains(&format!("place {} (it has never reported)", place(down))),
+            seen.contains(&format!(
+                "place {} (stopped, or never started)",
+                place(down)
+            )),
             "{seen}"
         );
     }

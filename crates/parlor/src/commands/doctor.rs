@@ -100,7 +100,7 @@ pub(crate) async fn run(
     findings.extend(disk::integrity(&config.settings));
     let gateway = gateway(url).await;
     if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
-        findings.extend(models::findings(config, &or_default(named)?).await);
+        findings.extend(models::findings(config, &or_default(named)?, None).await);
         findings.push(Finding::good(
             "store",
             "no server has run with these settings yet: `parlor up` makes what it needs",
@@ -142,7 +142,8 @@ pub(crate) async fn run(
             "start the database, or check --store (the user, the password, the database's name)",
         )),
     }
-    findings.extend(models::findings(config, &worlds).await);
+    let roles = usable_store.as_ref().map(|(_, roles)| roles);
+    findings.extend(models::findings(config, &worlds, roles).await);
 
     // A server that avoids disk writes keeps its roles' heartbeats in memory.
     let may_hide_roles = gateway.ok && config.settings.store.starts_with("sqlite");
@@ -437,7 +438,7 @@ fn readers(world: &World) -> String {
     } else {
         "character"
     };
-    format!("`parlor run {roles}` (--world {})", world.name)
+    roles::how_to_start(format!("`parlor run {roles}` (--world {})", world.name))
 }
 
 async fn gateway(url: &str) -> Finding {

@@ -2,13 +2,14 @@
 //! it is asked for lines; that costs a few tokens.
 
 use super::Finding;
+use super::roles::RunningRoles;
 use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{Model, ModelFault};
 use parlor_dialect::llm::{ModelSpec, Models, Provider};
 use parlor_model::{SystemClock, World};
 use parlor_server::config::{Config, connected_model};
 use parlor_server::process::models;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -19,11 +20,53 @@ const ASKED_MAX: usize = 20;
 /// A model, and a world that may ask it.
 type ModelOfWorld<'w> = (ModelSpec, Option<&'w Arc<World>>);
 
-/// One line for each model that the settings and the worlds name.
-pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
+/// One line for each model that the settings and the worlds name, and one for each role that calls other models.
+pub(super) async fn findings(
+    config: &Config,
+    worlds: &[Arc<World>],
+    roles: Option<&RunningRoles>,
+) -> Vec<Finding> {
+    let mut findings = try_named(config, worlds).await;
+    if let Some(roles) = roles {
+        findings.extend(called_by_others(config, worlds, roles));
+    }
+    if findings.is_empty() {
+        let variable = Provider::Gemini.key_variable();
+        let detail = if models::is_off(&config.settings) {
+            "none: language models are switched off".to_owned()
+        } else {
+            format!("no model is named and {variable} is not set; scripted dialects speak")
+        };
+        findings.push(Finding::good(CHECK, detail));
+    }
+    findings
+}
+
+/// Names the running roles that call other models than this process would. Their keys and addresses are not known here.
+fn called_by_others(config: &Config, worlds: &[Arc<World>], roles: &RunningRoles) -> Vec<Finding> {
+    let keys = config.keys().unwrap_or_default();
+    let mut others = BTreeSet::new();
+    for world in worlds {
+        let own = models::of_world(world, &config.settings, &keys);
+        for report in roles.up().map(|record| &record.report) {
+            let called = report.models.get(&world.name);
+            let other = called.filter(|called| Some(*called) != own.as_ref());
+            others.extend(other.map(|models| (&report.role, models)));
+        }
+    }
+
+    let describe = |(role, models)| {
+        let detail = format!(
+            "the role {role} has other settings and calls {models}; to try that, run `parlor doctor` with them"
+        );
+        Finding::good(CHECK, detail)
+    };
+    others.into_iter().map(describe).collect()
+}
+
+async fn try_named(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
     if models::is_off(&config.settings) {
-        let detail = "none: language models are switched off";
-        return vec![Finding::good(CHECK, detail)];
+        return Vec::new();
     }
     let models = match models::unmetered(config, Arc::new(SystemClock)) {
         Ok(models) => models,
@@ -39,12 +82,6 @@ pub(super) async fn findings(config: &Config, worlds: &[Arc<World>]) -> Vec<Find
             Ok(model) => ask(&*model, &spec, world, config).await,
             Err(error) => Finding::bad(CHECK, error, "set the key"),
         });
-    }
-    if findings.is_empty() {
-        let variable = Provider::Gemini.key_variable();
-        let detail =
-            format!("no model is named and {variable} is not set; scripted dialects speak");
-        findings.push(Finding::good(CHECK, detail));
     }
     findings
 }

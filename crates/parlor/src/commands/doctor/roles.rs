@@ -3,7 +3,7 @@
 use super::Finding;
 use chrono::{DateTime, Utc};
 use parlor_model::world::InboxKind;
-use parlor_model::{Origin, World};
+use parlor_model::{Origin, World, container};
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;
@@ -34,13 +34,13 @@ impl RunningRoles {
         self.records.iter().filter(is_up)
     }
 
-    /// Describes a role that is not up by when it was last heard from.
+    /// Describes a role that is not up by when it was last heard from. A role that stops cleanly removes its record.
     fn why(&self, is_it: impl Fn(&RoleRecord) -> bool) -> String {
         let seen = self.records.iter().filter(|record| is_it(record));
         let silent = seen.filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
         match silent.min() {
             Some(seconds) => format!("last heard of {seconds} s ago"),
-            None => "it has never reported".to_owned(),
+            None => "stopped, or never started".to_owned(),
         }
     }
 }
@@ -96,8 +96,16 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
         "roles",
         format!("{}: nobody is {names}", world.name),
         format!(
-            "start them (`parlor run ROLE --world {}`), or check their logs for why they ended",
-            world.name
+            "start them ({}), or check their logs for why they ended",
+            how_to_start(format!("`parlor run ROLE --world {}`", world.name))
         ),
     )
+}
+
+/// Says how roles are started: with `command`, unless they run in containers like this process.
+pub(super) fn how_to_start(command: String) -> String {
+    if container::is_inside() {
+        return format!("the containers that run {command}");
+    }
+    command
 }
