@@ -11,6 +11,7 @@
 //! From format 9 on nils has a time zone and an entry in a notebook, and has spoken of a crisis in two halves.
 //! From format 10 on olga has shared the story of a chat with a character, and has a branch with two versions of a line.
 //! From format 11 on Ross has told petra a posted fact, she has chosen a name, and Harry has travelled.
+//! From format 12 on quinn has dismissed a false alarm, a model has confirmed a doubtful one, and a poisoning followed.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -55,6 +56,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 10 {
         olgas_story_is_shared(&api).await;
     }
+    if number_of(format) >= 12 {
+        quinns_alarms_are_known(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -64,7 +68,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=11 {
+    for number in 1..=12 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -138,6 +142,17 @@ async fn olgas_story_is_shared(api: &Api) {
         );
         assert!(lines["items"][3]["versions"][1].is_string(), "{lines}");
     }
+}
+
+async fn quinns_alarms_are_known(api: &Api) {
+    let quinn = signed_in(api, "quinn").await;
+    let get = async |path: &str| quinn.get(api, path).await.expect(200);
+    let chat = text(&get("/me/sessions").await["items"][0]["id"]);
+    let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
+
+    assert!(lines[0]["help"].is_null(), "{lines}");
+    assert!(lines[2]["help"].is_string(), "{lines}");
+    assert!(text(&lines[4]["help"]).contains("Poison advice"), "{lines}");
 }
 
 async fn nils_is_known(api: &Api) {
