@@ -456,6 +456,7 @@ async fn a_person_joins_in_and_is_gossiped_about() {
     .await;
     let gossip = ann.list(api, &room, "gossip").await.remove(0);
     assert!(text(&gossip["content"]).contains("Ann"), "{gossip}");
+    assert!(!text(&gossip["content"]).contains("axolotl"), "{gossip}");
 
     let path = "/api/worlds/friends/knows?q=axolotls";
     assert_eq!(
