@@ -47,7 +47,8 @@ class Stack:
         """Replaces every container. Parlor's own must stop cleanly, within their grace period."""
         self.compose("stop")
         stopped = [json.loads(line) for line in self.compose("ps", "--all", "--format=json").stdout.splitlines()]
-        failed = {one["Service"]: one["ExitCode"] for one in stopped if "/parlor" in one["Command"] and one["ExitCode"]}
+        own = [one for one in stopped if one["Command"].strip('"').startswith("/parlor ")]
+        failed = {one["Service"]: one["ExitCode"] for one in own if one["ExitCode"]}
         if failed:
             raise AssertionError(f"these services did not stop cleanly: {failed}")
 
