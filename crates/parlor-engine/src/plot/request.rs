@@ -16,10 +16,13 @@ type Phrases = LazyLock<Vec<TermRun>>;
 
 static NEGATIONS: Phrases =
     LazyLock::new(|| phrases("not, never, don't, dont, won't, can't, cannot"));
+/// Words that take a request back when they follow it.
+static RETRACTIONS: Phrases =
+    LazyLock::new(|| phrases("no, never mind, cancel, forget it, kidding"));
 /// Words that change nothing about a request.
 static COURTESIES: Phrases = LazyLock::new(|| {
     phrases(
-        "please, thanks, thank you, then, now, just, yes, ok, okay, well, and, hello, hi, too, for me, up",
+        "please, thanks, thank you, then, now, just, yes, ok, okay, well, and, but, hello, hi, too, for me, up",
     )
 });
 static WISHES: Phrases = LazyLock::new(|| {
@@ -31,8 +34,9 @@ static WISHES: Phrases = LazyLock::new(|| {
 /// Only a question that begins like this is a request.
 static POLITE_QUESTIONS: Phrases =
     LazyLock::new(|| phrases("can i, could i, may i, can you, could you, will you, would you"));
-static TAKING: Phrases =
-    LazyLock::new(|| phrases("have, take, get, buy, give me, sell me, get me, bring me, hand me"));
+static TAKING: Phrases = LazyLock::new(|| {
+    phrases("have, take, get, buy, give me, gimme, sell me, get me, bring me, hand me")
+});
 static DETERMINERS: Phrases =
     LazyLock::new(|| phrases("a, an, the, one, another, this, that, your"));
 
@@ -48,8 +52,16 @@ pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
 }
 
 /// True if a clause of the line is a command or a wish for the phrase: "Open the door", "I'll take a pie", "One pie,
-/// please".
+/// please". A request that the line takes back is none.
 pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
+    let words = TermRun::of(line);
+    let after = words
+        .position(phrase)
+        .map(|at| words.split_at(at + phrase.word_count()).1);
+    if after.is_some_and(|after| after.longest_of(&RETRACTIONS).is_some()) {
+        return false;
+    }
+
     line.split_inclusive(SENTENCE_ENDS).any(|sentence| {
         let clauses = sentence.split(CLAUSE_ENDS).map(TermRun::of);
         let clauses: Vec<_> = clauses.filter(|it| !is_courtesy(it)).collect();
@@ -134,6 +146,7 @@ mod tests {
             ("a pie", "Hello. I'd like to buy a pie."),
             ("a pie", "A pie, then."),
             ("open", "Bram, open the door!"),
+            ("a pie", "No lantern, but I'll take a pie."),
             ("open", "Open up."),
             ("let me in", "Will you let me in?"),
         ];
@@ -149,6 +162,7 @@ mod tests {
             ("pie", "I had a pie yesterday."),
             ("pie", "I want to know about the pie."),
             ("pie", "I'll take a pie if it is free."),
+            ("a pie", "I want a pie. Actually no."),
             ("open", "When does the door open?"),
         ];
         for (phrase, line) in mentions {
