@@ -111,8 +111,18 @@ fn quoted(text: &str) -> String {
 }
 
 fn yes_or_no(reply: &str) -> Option<bool> {
-    let mut words = reply.split(|c: char| !c.is_alphabetic());
-    match words.find(|word| !word.is_empty())?.to_lowercase().as_str() {
+    let reply = reply.to_lowercase();
+    let mut words = reply
+        .split(|c: char| !c.is_alphabetic())
+        .filter(|word| !word.is_empty());
+    let first = words.next()?;
+    if matches!(
+        words.next().zip(words.next()),
+        Some(("and" | "or", "yes" | "no"))
+    ) {
+        return None;
+    }
+    match first {
         "yes" => Some(true),
         "no" => Some(false),
         _ => None,
@@ -127,7 +137,7 @@ mod tests {
     fn only_a_reply_that_begins_with_yes_or_no_counts() {
         assert_eq!(yes_or_no("**Yes**, it does."), Some(true));
         assert_eq!(yes_or_no("no"), Some(false));
-        for reply in ["", "Nobody can say.", "I would say yes."] {
+        for reply in ["", "Nobody can say.", "I would say yes.", "Yes and no."] {
             assert_eq!(yes_or_no(reply), None, "{reply}");
         }
     }
