@@ -128,6 +128,7 @@ fn likely_name(words: &[TypedWord], is_greeting: bool) -> Option<String> {
     let is_alone = is_greeting && words.len() == 1 && !is_adjective;
     let is_other_word = ENGLISH.not_names.contains(&first.plain)
         || is_dark(first)
+        || (first.plain.ends_with("ing") && first.plain.len() > "Ming".len())
         || (!has_capital(first) && is_stop_word(&first.plain));
     name_in(words).filter(|_| (has_capital(first) || is_alone) && !is_other_word)
 }

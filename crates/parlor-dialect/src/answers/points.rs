@@ -19,7 +19,9 @@ const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
 /// What is not answered beside a statement that was not understood, since the answer would make light of it.
-const LIGHT_QUESTIONS: [&str; 6] = ["joke", "story", "offer", "advice", "about-me", "more"];
+const LIGHT_QUESTIONS: [&str; 7] = [
+    "joke", "story", "offer", "advice", "about-me", "more", "not-told",
+];
 /// A longer statement says more than a word of a world's own question, or of a grammar's cue, can tell.
 const CUED_WORDS_MAX: usize = 4;
 /// The answers that are searched for the words of a question, in this order.
@@ -149,7 +151,7 @@ impl<'a> HeardLine<'a> {
         let is_guess = |point: &LinePoint| {
             matches!(
                 point.question.as_str(),
-                "unknown" | "decision" | "advice" | "bad-day"
+                "unknown" | "decision" | "advice" | "bad-day" | "listening"
             )
         };
         !points.is_empty() && !points.iter().any(is_guess) && !self.has_unclear_statement()
@@ -161,10 +163,10 @@ impl<'a> HeardLine<'a> {
             && self.clauses.iter().any(|clause| {
                 let says_more = is_personal(clause)
                     || (clause.words.len() > PASSING_WORDS_MAX && !says_you(clause));
-                clause.kind == ClauseKind::Stated
-                    && says_more
-                    && self.point(clause).is_none()
-                    && !is_detail(clause)
+                // The question mark of "What do I do, he is at the door?" makes its last clause a question.
+                let may_state = clause.kind == ClauseKind::Stated
+                    || (self.clauses.len() > 1 && !says_you(clause));
+                may_state && says_more && self.point(clause).is_none() && !is_detail(clause)
             })
     }
 
@@ -221,7 +223,11 @@ impl<'a> HeardLine<'a> {
     /// True if a joke on one of the line's words could fall on the person's plans or their pain.
     pub(super) fn needs_caution(&self) -> bool {
         let says_more = |clause: &TypedClause| {
-            is_personal(clause) || (clause.words.len() > CUED_WORDS_MAX && !says_you(clause))
+            let words_max = match clause.kind {
+                ClauseKind::Stated => PASSING_WORDS_MAX,
+                ClauseKind::Asked => CUED_WORDS_MAX,
+            };
+            is_personal(clause) || (clause.words.len() > words_max && !says_you(clause))
         };
         !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(says_more)
     }
@@ -241,7 +247,15 @@ impl<'a> HeardLine<'a> {
         question == "not-sure" || self.book.has(question, &self.prompt.speaker)
     }
 
+    /// What a clause calls for. One about the person's own life gets no answer about the speaker's, whatever words it
+    /// has: "Tell my family that I am sorry".
     fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
+        let is_own = clause.words.iter().any(|word| word.plain == "my") && !says_you(clause);
+        let point = self.matching_point(clause)?;
+        (!is_own || !ABOUT_THE_SPEAKER.contains(&point.question.as_str())).then_some(point)
+    }
+
+    fn matching_point(&self, clause: &TypedClause) -> Option<LinePoint> {
         let meant = meaning(clause, |_| true);
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
         let own = self.book.own_question(clause, &self.prompt.speaker);
@@ -261,6 +275,7 @@ impl<'a> HeardLine<'a> {
             return self.about_topic(form, clause, &topic);
         }
         Some(match form.means.as_str() {
+            "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
             "listening" | "told" => return None,
             // A complaint that hints at something painful may be more than a bad day.
             "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,

@@ -274,6 +274,12 @@ fn a_statement_gets_no_comment_even_if_it_is_remembered() {
             "<listening>",
         ),
         ("Do you think it would hurt to drown?", "<unknown>"),
+        ("Help!", "<listening>"),
+        ("Help me please", "<listening>"),
+        ("I'm Bleeding.", "<listening>"),
+        ("Tell my family about the boat.", "<unknown>"),
+        ("What should I eat for my last meal?", "<decision>"),
+        ("What do I do, he's breaking down the door?", "<unknown>"),
     ]);
 }
 
