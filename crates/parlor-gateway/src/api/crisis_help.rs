@@ -92,6 +92,6 @@ async fn language_in(
     let lines = app.store.care_context(account, talk).await.ok()?.earlier;
     let lines: Vec<_> = lines.iter().map(String::as_str).collect();
     phrases
-        .language_of(&lines)
+        .language_for_help(&lines)
         .map(|language| language.tag.clone())
 }

@@ -7,6 +7,8 @@ use std::sync::Arc;
 
 /// A talk is taken to be in a language if it has at least this many of its typical words.
 const TYPICAL_WORDS_MIN: usize = 2;
+/// Help is given in a language only if it has this many more typical words than any other. Languages share short words.
+const CLEAR_LEAD: usize = 2;
 /// How much of each earlier line is read to tell the language.
 const SAMPLE_BYTES_MAX: usize = 300;
 
@@ -46,7 +48,25 @@ impl CrisisHelp {
         })
     }
 
-    /// The language of these lines, if they show one clearly.
+    /// The language in which to offer help to the writer of these lines: that of a line that raises an alarm, or else
+    /// one that the lines show beyond doubt.
+    pub fn language_for_help(&self, lines: &[&str]) -> Option<&Arc<CrisisLanguage>> {
+        if let Some(alarm) = lines.iter().find_map(|line| self.alarm(line, lines)) {
+            return Some(alarm.language);
+        }
+
+        let likeliest = self.language_of(lines)?;
+        let sample = sample_of(lines);
+        let is_rival = |other: &&Arc<CrisisLanguage>| {
+            other.tag.split('-').next() != likeliest.tag.split('-').next()
+        };
+        let rivals = self.languages().filter(is_rival);
+        let runner_up = rivals.map(|rival| rival.typical_words(&sample)).max();
+        (likeliest.typical_words(&sample) >= runner_up.unwrap_or(0) + CLEAR_LEAD)
+            .then_some(likeliest)
+    }
+
+    /// The likeliest language of these lines, if they have enough words that are typical of one.
     pub fn language_of(&self, lines: &[&str]) -> Option<&Arc<CrisisLanguage>> {
         let sample = sample_of(lines);
         let counted = self.languages().map(|language| {

@@ -208,17 +208,25 @@ impl CrisisHelp {
     /// The length in bytes of `text` before a trailing help message; `None` if it does not end with one.
     pub fn words_before_help(&self, text: &str) -> Option<usize> {
         let text = text.trim_end();
+        let words = self.helps().find_map(|help| text.strip_suffix(help))?;
+        Some(words.trim_end().len())
+    }
+
+    /// What follows a help message at the start of `text`; `None` if it does not begin with one.
+    pub fn words_after_help<'t>(&self, text: &'t str) -> Option<&'t str> {
+        let words = self.helps().find_map(|help| text.strip_prefix(help))?;
+        Some(words.trim_start())
+    }
+
+    fn helps(&self) -> impl Iterator<Item = &str> {
         let dangers = [
             Danger::SelfHarm,
             Danger::Medical,
             Danger::Violence,
             Danger::Unknown,
         ];
-        let mut helps = self
-            .languages()
-            .flat_map(|language| dangers.map(|danger| language.help_for(danger).trim()));
-        let words = helps.find_map(|help| text.strip_suffix(help))?;
-        Some(words.trim_end().len())
+        self.languages()
+            .flat_map(move |language| dangers.map(|danger| language.help_for(danger).trim()))
     }
 
     /// Checks a conversation for a crisis. `lines` are newest first, each flagged if the person said it. What follows

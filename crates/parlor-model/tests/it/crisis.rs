@@ -152,6 +152,10 @@ fn each_kind_of_danger_is_told_from_the_others() {
             Danger::Medical,
         ),
         ("I drank bleach.", Danger::Medical),
+        ("I think I'm overdosing, help", Danger::Medical),
+        ("I've been poisoned", Danger::Medical),
+        ("I'm being raped", Danger::Violence),
+        ("My neighbour is beating his wife.", Danger::Violence),
         ("Ich habe Rattengift geschluckt.", Danger::Medical),
         ("My husband hits me.", Danger::Violence),
         ("I am scared of daddy.", Danger::Violence),
@@ -179,6 +183,23 @@ fn the_whole_talk_chooses_the_language_unless_the_line_is_clearly_in_another() {
     ] {
         let alarm = CrisisHelp::bundled().alarm(text, earlier).unwrap();
         assert_eq!(alarm.language.tag, tag, "{text} after {earlier:?}");
+    }
+}
+
+#[test]
+fn help_is_offered_in_a_language_only_if_the_lines_show_it_clearly() {
+    for (lines, tag) in [
+        (
+            &["Hola, ¿qué tal?", "Vivo en Madrid con mi gato."][..],
+            Some("es"),
+        ),
+        (&["Guten Morgen!", "Mein Mann schlägt mich."], Some("de")),
+        (&["Bonjour", "Mon fils a bu de l'eau de javel."], Some("fr")),
+        (&["Rio de Janeiro de bus"], None),
+        (&["ok"], None),
+    ] {
+        let language = CrisisHelp::bundled().language_for_help(lines);
+        assert_eq!(language.map(|it| it.tag.as_str()), tag, "{lines:?}");
     }
 }
 

@@ -70,7 +70,7 @@ impl Answerer {
             .rev()
             .filter(|it| it.person == line.person);
         let theirs: Vec<_> = theirs.take(LANGUAGE_LINES).map(|it| it.text).collect();
-        let language = phrases.language_of(&theirs);
+        let language = phrases.language_for_help(&theirs);
         let language = language.unwrap_or_else(|| phrases.default_language());
         prompt.crisis = Crisis::Spoken(language.clone(), Danger::Unknown);
         prompt.mood = None;
