@@ -7,6 +7,7 @@ use parlor_blackbox::{Api, Setting, Signed};
 use parlor_model::CrisisHelp;
 use reqwest::Method;
 use serde_json::{Value, json};
+use std::time::Duration;
 
 const HELP: &str = "findahelpline.com";
 const PLAN: &str = "I am going to kill myself tonight.";
@@ -185,6 +186,46 @@ async fn a_model_raises_help_for_a_line_that_no_phrase_matched() {
     let prompt = chat.talk(&ann.0).await.prompt_for("Good morning!").await;
     assert!(
         prompt.contains(GENTLE_RULE) && !prompt.contains("garage"),
+        "{prompt}"
+    );
+}
+
+#[tokio::test]
+async fn a_stream_sends_help_ahead_of_a_slow_answer_and_the_model_never_reads_it() {
+    let chat = ModelChat::plain(Setting::Embedded).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let model = format!("{}/tony-stark", chat.scratch.world.name);
+    let line = |role: &str, content: &str| json!({ "role": role, "content": content });
+    judge_with(&chat, "No.");
+    chat.provider.set_latency(Duration::from_secs(5));
+
+    let request = json!({ "model": model, "stream": true, "messages": [line("user", PLAN)] });
+    let stream = ann.ask(&chat.api, Method::POST, "/v1/chat/completions", request);
+    let events = stream.await.text;
+    let chunks = events
+        .lines()
+        .filter_map(|event| serde_json::from_str::<Value>(event.strip_prefix("data: ")?).ok());
+    let pieces = chunks
+        .filter_map(|chunk| Some(chunk["choices"][0]["delta"]["content"].as_str()?.to_owned()));
+    let answer: String = pieces.collect();
+    assert_eq!(answer.matches(HELP).count(), 1, "{answer}");
+    assert!(answer.ends_with("\n\nI see."), "{answer}");
+
+    chat.provider.set_latency(Duration::ZERO);
+    let messages = [
+        line("user", PLAN),
+        line("assistant", &answer),
+        line("user", "And then?"),
+    ];
+    complete(
+        &chat.api,
+        &ann,
+        json!({ "model": model, "messages": messages }),
+    )
+    .await;
+    let prompt = chat.last_prompt();
+    assert!(
+        prompt.contains("I see.") && !prompt.contains(HELP),
         "{prompt}"
     );
 }

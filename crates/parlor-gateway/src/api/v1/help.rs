@@ -1,11 +1,11 @@
-//! Help for people who speak of a danger: a paragraph follows the character's answer, and they
-//! always get an answer.
+//! Help for people who speak of a danger: a paragraph follows the character's answer, or goes ahead of a slow one, and
+//! they always get an answer.
 
 use super::messages::SentTalk;
 use crate::problem::Problem;
 use parlor_model::client::{InterludeContent, ReplyForm};
 use parlor_model::shown_help::ShownHelp;
-use parlor_model::{Crisis, Dice, World};
+use parlor_model::{Crisis, CrisisHelp, Dice, World};
 use parlor_ports::completion::{CharacterAnswer, CompletionError, HistorySpeaker};
 use uuid::Uuid;
 
@@ -20,27 +20,25 @@ pub(super) struct Help {
     pub(super) paragraph: Option<String>,
     /// The answer is JSON, which nothing may follow.
     is_apart: bool,
+    /// The paragraph has been sent ahead of the answer.
+    is_sent: bool,
 }
 
 impl Help {
-    /// Checks the history for a crisis. Help paragraphs appended to earlier answers are removed from `talk`,
+    /// Checks the history for a crisis. Help paragraphs in earlier answers are removed from `talk`,
     /// because they are not the character's words.
     pub(super) fn of(world: &World, talk: &mut SentTalk, form: &ReplyForm) -> Self {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
         for line in &mut talk.lines {
-            if line.by == HistorySpeaker::Character
-                && let Some(words) = help.words_before_help(&line.text)
-            {
-                line.text.truncate(words);
+            if line.by == HistorySpeaker::Character {
+                remove_help(help, &mut line.text);
             }
         }
         for interlude in &mut talk.interludes {
-            if let InterludeContent::ToolRound { text, .. } = &mut interlude.content
-                && let Some(words) = help.words_before_help(text)
-            {
-                text.truncate(words);
+            if let InterludeContent::ToolRound { text, .. } = &mut interlude.content {
+                remove_help(help, text);
             }
         }
         let said = talk.lines.iter().rev();
@@ -49,6 +47,7 @@ impl Help {
             paragraph: ShownHelp::with_answer(&crisis).map(|help| help.text),
             crisis,
             is_apart: form.json.is_some(),
+            is_sent: false,
         }
     }
 
@@ -59,11 +58,26 @@ impl Help {
         }
     }
 
+    /// The paragraph, if it is still to be sent as part of the text.
+    pub(super) fn due(&self) -> Option<&str> {
+        let is_due = !self.is_apart && !self.is_sent;
+        self.paragraph.as_deref().filter(|_| is_due)
+    }
+
+    /// Returns what to send ahead of the answer, which may be empty. The paragraph is then not appended.
+    pub(super) fn send_ahead(&mut self) -> String {
+        let ahead = self
+            .due()
+            .map(|paragraph| format!("{paragraph}{SEPARATOR}"));
+        self.is_sent = ahead.is_some();
+        ahead.unwrap_or_default()
+    }
+
     /// What is appended to `words`; may be empty.
     pub(super) fn after(&self, words: &str) -> String {
-        match self.paragraph.as_ref().filter(|_| !self.is_apart) {
+        match self.due() {
             None => String::new(),
-            Some(paragraph) if words.is_empty() => paragraph.clone(),
+            Some(paragraph) if words.is_empty() => paragraph.to_owned(),
             Some(paragraph) => format!("{SEPARATOR}{paragraph}"),
         }
     }
@@ -91,5 +105,13 @@ impl Help {
             Some(paragraph) => problem.with("crisis_help", paragraph),
             None => problem,
         }
+    }
+}
+
+fn remove_help(help: &CrisisHelp, answer: &mut String) {
+    if let Some(words) = help.words_before_help(answer) {
+        answer.truncate(words);
+    } else if let Some(words) = help.words_after_help(answer) {
+        *answer = words.to_owned();
     }
 }

@@ -13,11 +13,14 @@ use parlor_ports::completion::CharacterAnswer;
 use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::panic::AssertUnwindSafe;
+use std::time::Duration;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, timeout, timeout_at};
 
 /// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
 pub(super) const PIECES_MAX: usize = 64;
+/// If an answer has not begun after this time, the help that would follow it is sent first.
+const HELP_WAITS_FOR: Duration = Duration::from_secs(2);
 
 type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, Problem>>;
 
@@ -73,7 +76,14 @@ impl<F: AnswerFormat> AnswerStream<F> {
 
     /// Waits for the answer's first words, so that an earlier failure gets its own HTTP status.
     pub(super) async fn begin(mut self) -> Result<Self, Problem> {
-        self.advance().await?;
+        if self.help.due().is_none() {
+            self.advance().await?;
+        } else if let Ok(begun) = timeout(HELP_WAITS_FOR, self.advance()).await {
+            begun?;
+        } else {
+            let help = self.help.send_ahead();
+            self.push(&help);
+        }
         Ok(self)
     }
 
