@@ -54,9 +54,17 @@ pub fn migrate_file(file: &Path) -> PortResult<()> {
     migrated().map_err(|fault| fault.at("migrate"))
 }
 
+/// Applies the pending migrations, after saving a copy of the database if an earlier version has used it.
+pub(crate) fn save_and_migrate(connection: &mut Connection) -> crate::fault::Result<()> {
+    if let Some(version) = migrate::outdated_version(connection)? {
+        save_before_upgrade(connection, version);
+    }
+    migrate::migrate(connection)
+}
+
 /// Saves a copy of the database beside it, and logs where. If there is no room for one, the upgrade goes ahead
 /// without it, and the log says so. `version` is the number of migrations that the database has.
-pub(crate) fn save_before_upgrade(connection: &Connection, version: usize) {
+fn save_before_upgrade(connection: &Connection, version: usize) {
     let Some(file) = connection.path().filter(|path| !path.is_empty()) else {
         return;
     };

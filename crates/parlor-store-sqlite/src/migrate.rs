@@ -1,6 +1,5 @@
 //! Bringing the tables up to date.
 
-use crate::backup;
 use crate::fault::{Fault, Result};
 use rusqlite::Connection;
 use rusqlite_migration::{M, Migrations};
@@ -74,13 +73,10 @@ pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
     }
 }
 
-/// Applies the pending migrations, after saving a copy of the database if an earlier version has used it.
-pub(crate) fn save_and_migrate(conn: &mut Connection) -> Result<()> {
+/// The version of the schema, if an earlier version of the program has left it. `None` for a new or current database.
+pub(crate) fn outdated_version(conn: &Connection) -> Result<Option<usize>> {
     let applied = ALL.len() - pending(conn)?.len();
-    if applied > 0 && applied < ALL.len() {
-        backup::save_before_upgrade(conn, applied);
-    }
-    migrate(conn)
+    Ok((applied > 0 && applied < ALL.len()).then_some(applied))
 }
 
 /// Applies the pending migrations. If another process does so at the same time, the slower one finds the work done.

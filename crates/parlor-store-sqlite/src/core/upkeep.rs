@@ -1,5 +1,6 @@
 //! Maintenance operations for operators and the gateway.
 
+use crate::backup;
 use crate::codec::first;
 use crate::core::commit;
 use crate::core::happenings::{PAUSED, RESUMED};
@@ -53,7 +54,7 @@ impl Upkeep for SqliteStore {
     }
 
     async fn migrate(&self) -> PortResult<()> {
-        let migrated = self.writer.alone(migrate::save_and_migrate).await;
+        let migrated = self.writer.alone(backup::save_and_migrate).await;
         migrated.map_err(|fault| fault.at("migrate"))
     }
 
