@@ -40,7 +40,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 63] = [
     ("dream", "What do you dream of?"),
     ("joke", "Tell me a joke."),
     ("story", "Tell me a story, a secret, something interesting."),
-    ("advice", "What should I do?"),
+    ("advice", "Any advice? How do I make friends?"),
     ("decision", "Should I do it? The character does not know what, so it must not say yes. Default: the answers to unknown."),
     ("real", "Are you real, or a program?"),
     ("place", "Where are we? What is this place?"),
