@@ -80,10 +80,13 @@
     clip-path: inset(50%);
     pointer-events: none;
   }
-  /* With large text there is room for the name or the face. */
+  /* With large text there is room for the name or the face. The icons don't grow, so their buttons need not either. */
   @media (width < 20rem) {
     .portrait {
       display: none;
+    }
+    .head > :global(.icon-button) {
+      width: 44px;
     }
   }
   /* Over an on-screen keyboard the words come first. */
