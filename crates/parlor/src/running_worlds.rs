@@ -14,7 +14,7 @@ use std::time::Duration;
 /// The world that `parlor up` starts when none is named.
 pub(crate) const DEFAULT_WORLD: &str = "friends";
 /// Maximum number of roles whose reports are read.
-const ROLES_MAX: u32 = 10_000;
+pub(crate) const ROLES_MAX: u32 = 10_000;
 const GATEWAY_TIME_MAX: Duration = Duration::from_secs(3);
 
 /// The worlds of a server.

@@ -1,6 +1,7 @@
 //! Are the roles that a world needs running, when each is a separate process? Roles write heartbeats to the store.
 
 use super::Finding;
+use crate::running_worlds::ROLES_MAX;
 use chrono::{DateTime, Utc};
 use parlor_model::world::InboxKind;
 use parlor_model::{Origin, World, container};
@@ -8,7 +9,6 @@ use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;
 
-const ROLES_MAX: u32 = 10_000;
 /// The role of a server in which everything runs.
 const ALL: &str = "all";
 /// Most names listed in one line.
