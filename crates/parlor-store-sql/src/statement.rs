@@ -11,7 +11,8 @@ use std::sync::OnceLock;
 /// | `{line_order\|ord}` | the part after the bar; PostgreSQL gets the part before it |
 /// | `FOR UPDATE` and the other row locks | left out, as there is one writer |
 /// | `::bigint` and other casts, `OFFSET 0` | left out |
-/// | `$1`, `now()`, `LIMIT ALL`, `'ACTIVE'`, `'CLOSED'` | spelled its way |
+/// | `$1`, `now()`, `LIMIT ALL` | spelled its way |
+/// | `status = 'ACTIVE'`, `status = 'CLOSED'` | `status = 0`, `status = 1`; every other string literal is left unchanged |
 /// | `greatest(a, b)` | `max(a, b)`, which is null if either is: use `coalesce` |
 /// | `= ANY ($1)`, `unnest($1, $2) AS u (a, b)` | the statement runs once for each item of the lists |
 #[derive(Debug)]

@@ -9,11 +9,9 @@ pub enum DatabaseKind {
     Sqlite,
 }
 
-/// What SQLite spells differently.
-const SPELLINGS: [(&str, &str); 7] = [
+/// What SQLite spells differently, outside string literals.
+const SPELLINGS: [(&str, &str); 5] = [
     ("= ANY (", "= ("),
-    ("'ACTIVE'", "0"),
-    ("'CLOSED'", "1"),
     ("greatest(", "max("),
     ("LIMIT ALL", "LIMIT -1"),
     (" OFFSET 0", ""),
@@ -23,6 +21,8 @@ const SPELLINGS: [(&str, &str); 7] = [
     ),
 ];
 
+/// A string literal, together with `status = ` if that precedes it. A doubled quote matches as two adjacent literals.
+static LITERAL: LazyLock<Regex> = LazyLock::new(|| pattern(r"(\bstatus = )?'[^']*'"));
 static PLACEHOLDER: LazyLock<Regex> = LazyLock::new(|| pattern(r"\$([0-9]+)"));
 static CAST_OR_LOCK: LazyLock<Regex> = LazyLock::new(|| {
     pattern("::[a-z]+|FOR (NO KEY |KEY )?(UPDATE|SHARE)( OF [a-z]+)?( SKIP LOCKED)?")
@@ -35,10 +35,33 @@ fn pattern(text: &str) -> Regex {
 }
 
 pub(crate) fn translate(source: &str, kind: DatabaseKind) -> String {
-    let mut sql = choose_alternatives(source, kind);
-    if kind == DatabaseKind::Postgres {
-        return sql;
+    let sql = choose_alternatives(source, kind);
+    match kind {
+        DatabaseKind::Postgres => sql,
+        DatabaseKind::Sqlite => to_sqlite(&sql),
     }
+}
+
+/// Rewrites a statement for SQLite. String literals are copied unchanged, except in `status = 'ACTIVE'` and
+/// `status = 'CLOSED'`: SQLite stores a status as a number.
+fn to_sqlite(source: &str) -> String {
+    let mut sql = String::with_capacity(source.len());
+    let mut copied = 0;
+    for literal in LITERAL.find_iter(source) {
+        sql.push_str(&respell(&source[copied..literal.start()]));
+        sql.push_str(match literal.as_str() {
+            "status = 'ACTIVE'" => "status = 0",
+            "status = 'CLOSED'" => "status = 1",
+            text => text,
+        });
+        copied = literal.end();
+    }
+    sql + &respell(&source[copied..])
+}
+
+/// Rewrites a part of a statement that contains no string literal.
+fn respell(part: &str) -> String {
+    let mut sql = part.to_owned();
     for (postgres, sqlite) in SPELLINGS {
         sql = sql.replace(postgres, sqlite);
     }
@@ -93,6 +116,44 @@ mod tests {
             translate(source, DatabaseKind::Sqlite),
             "SET a = patch(a, '{}')"
         );
+    }
+
+    #[test]
+    fn string_literals_are_not_rewritten() {
+        for literal in [
+            "'ACTIVE'",
+            "'$1 for a::b, now()'",
+            "'FOR UPDATE LIMIT ALL OFFSET 0'",
+            "'it''s greatest($1)'",
+            "'status = ''CLOSED'''",
+        ] {
+            let source = format!("SELECT $1, {literal}::text, $2");
+            let expected = format!("SELECT ?1, {literal}, ?2");
+            assert_eq!(translate(&source, DatabaseKind::Sqlite), expected);
+        }
+    }
+
+    #[test]
+    fn only_the_status_column_gets_numbers_on_sqlite() {
+        let source = "SET status = 'CLOSED', old_status = 'ACTIVE' WHERE s.status = 'ACTIVE' OR status = 'NEW'";
+        assert_eq!(translate(source, DatabaseKind::Postgres), source);
+        assert_eq!(
+            translate(source, DatabaseKind::Sqlite),
+            "SET status = 1, old_status = 'ACTIVE' WHERE s.status = 0 OR status = 'NEW'"
+        );
+    }
+
+    /// SQLite would accept `status <> 'CLOSED'`, and silently compare a number with text.
+    #[test]
+    fn no_statement_passes_a_status_to_sqlite_as_text() {
+        for statement in crate::all_statements() {
+            let sql = statement.sql(DatabaseKind::Sqlite);
+            assert!(
+                !sql.contains("'ACTIVE'") && !sql.contains("'CLOSED'"),
+                "{}: write `status = 'CLOSED'` or `{{'CLOSED'|1}}`",
+                statement.name
+            );
+        }
     }
 
     #[test]

@@ -54,7 +54,7 @@ statements! {
         FROM session_lines WHERE", IN_SESSION, COPIED;
     BEGIN_BRANCH = "INSERT INTO sessions
             (", INHERITED, ", id, status, created_at, updated_at, ended_at, lease_until, branched_from, lines)
-        SELECT", INHERITED, ", $3, 'CLOSED', $4, $4, $4, $4, $5,
+        SELECT", INHERITED, ", $3, {'CLOSED'|1}, $4, $4, $4, $4, $5,
             (SELECT count(*) FROM session_lines WHERE", IN_SESSION, COPIED, ")
         FROM sessions WHERE id = $1 ON CONFLICT (id) DO NOTHING";
     COPY_LINES = "INSERT INTO session_lines
