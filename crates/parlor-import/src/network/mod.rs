@@ -4,6 +4,7 @@ mod columns;
 mod comments;
 mod gml;
 mod graphml;
+pub mod graphml_writer;
 mod matrix;
 mod pajek;
 mod rows;
