@@ -21,6 +21,7 @@ pub mod container;
 pub mod conversation;
 pub mod crisis;
 pub mod dice;
+pub mod duration;
 pub mod effects;
 pub mod encoding;
 pub mod envelope;

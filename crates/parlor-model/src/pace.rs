@@ -1,5 +1,6 @@
 //! The pause between lines, as people write it: `0`, `30ms`, `1s`, `2.5s`, `1m`.
 
+use crate::duration::parse_seconds;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
@@ -34,17 +35,7 @@ impl FromStr for Pace {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let bad = || InvalidPace(text.chars().take(40).collect());
-        let trimmed = text.trim();
-        let split = trimmed.find(|c: char| c.is_ascii_alphabetic());
-        let (number, unit) = trimmed.split_at(split.unwrap_or(trimmed.len()));
-        let number: f64 = number.trim().parse().map_err(|_| bad())?;
-        let seconds = match unit {
-            "ms" => number / 1000.0,
-            "s" => number,
-            "m" | "min" => number * 60.0,
-            "" if number == 0.0 => 0.0,
-            _ => return Err(bad()),
-        };
+        let seconds = parse_seconds(text, &["ms", "s", "m", "min"]).ok_or_else(bad)?;
         match Duration::try_from_secs_f64(seconds) {
             Ok(duration) if duration <= PACE_MAX => Ok(Self(duration)),
             _ => Err(bad()),
