@@ -26,17 +26,17 @@ pub(crate) struct StepBatch<'a> {
     lines: Cow<'a, [Arc<Envelope>]>,
     /// The scenes of the lines that are not decided yet.
     scenes: IntoIter<Option<SceneRecord>>,
-    /// What became of the arrivals.
+    /// The results of the arrivals.
     arrived: Vec<BatchItem>,
     timer: BatchTimer,
     reach: Reach,
     settled: DecidedBatch,
 }
 
-/// Some steps of a batch, decided. Those that need no words are already a `Break`.
+/// A few decided steps of a batch. A step that needs no words is a `Break`.
 pub(crate) struct DecidedChunk(Vec<ControlFlow<Progress, DecidedStep>>);
 
-/// The same with their words.
+/// The steps of a [`DecidedChunk`] after their words have been generated.
 pub(crate) struct SpokenChunk(Vec<ControlFlow<Progress, SpokenStep>>);
 
 impl<'a> StepBatch<'a> {
@@ -53,12 +53,14 @@ impl<'a> StepBatch<'a> {
         } else {
             (Cow::Borrowed(events), Vec::new())
         };
+
         let (scenes, timer) = runner.load(&lines).await;
         if !lines.is_empty() {
             exemplar::of(first_trace(&lines), || {
                 metrics::histogram!(metric::LOAD_SECONDS).record(timer.loaded);
             });
         }
+
         Self {
             reach: runner.reach(&scenes, chain).await,
             settled: DecidedBatch::with_capacity(lines.len()),
@@ -106,17 +108,20 @@ impl<'a> StepBatch<'a> {
         }
     }
 
-    /// Writes the effects, and returns what became of each event, in order.
+    /// Writes the effects, and returns the result of each event, in order.
     pub(crate) async fn commit(self) -> Vec<BatchItem> {
         if self.lines.is_empty() {
             return self.arrived;
         }
+
         let said = self.runner.commit(self.settled).await;
         spans::refused(&self.lines, &said, self.timer.received_at);
         record_metrics(&self.lines, self.timer.started);
         if self.arrived.is_empty() {
             return said;
         }
+
+        // Restore the order in which lines and arrivals were delivered.
         let mut said = said.into_iter();
         let mut arrived = self.arrived.into_iter();
         let results = self.events.iter().map(|event| {
@@ -143,7 +148,7 @@ async fn arrive(runner: &StepRunner, arrivals: &[Arc<Envelope>]) -> Vec<BatchIte
     arrived
 }
 
-/// The trace that stands for a batch.
+/// The trace that represents a batch in the exemplars of metrics.
 fn first_trace(events: &[Arc<Envelope>]) -> Option<Uuid> {
     events.first().map(|event| event.trace_id())
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// Knows who belongs to the casts of worlds.
+/// Tracks which characters belong to the cast of each world.
 #[async_trait]
 pub trait Casting: Send + Sync {
     /// Checks whether the cast of `world` has changed, and if so replaces the running world
@@ -36,18 +36,19 @@ impl StepRunner {
         let world = runtime.engine.world().clone();
         let running = RunningWorld::new(runtime);
         let mut runtimes = self.runtimes.write();
-        let Some(place) = runtimes.get_mut(&world.name) else {
+        let Some(entry) = runtimes.get_mut(&world.name) else {
             return false;
         };
+
         // A large cast takes long to free, so that is done without the lock.
-        let before = std::mem::replace(place, running);
+        let before = std::mem::replace(entry, running);
         drop(runtimes);
         drop(before);
         self.worlds.replace(world);
         true
     }
 
-    /// Runs one more world.
+    /// Adds a world to those that this runner runs.
     pub fn add_world(&self, runtime: WorldRuntime) {
         let world = runtime.engine.world().clone();
         let running = RunningWorld::new(runtime);
@@ -99,6 +100,7 @@ impl StepRunner {
         if !self.casts_change() {
             return;
         }
+
         let mut outdated = BTreeSet::new();
         for (event, record) in events.iter().zip(records) {
             if let Some(SceneRecord { conversation, .. }) = record
@@ -109,13 +111,14 @@ impl StepRunner {
                 outdated.insert(event.world.clone());
             }
         }
+
         for world in &outdated {
             self.know_newcomers(world).await;
         }
     }
 }
 
-/// Whether someone is waiting for an answer to the event. Nobody is for an overheard line or a feed post.
+/// Whether someone is waiting for an answer to the event. An overheard line or a feed post needs no answer.
 fn expects_answer(body: &EventBody) -> bool {
     match body.original() {
         EventBody::Opening(_) => true,

@@ -1,6 +1,6 @@
-//! Chains: a conversation without pauses goes on in the process that acts for both sides, and its
-//! lines are committed together. Only the envelopes that are left at the end go into the outbox and onto the bus
-//! (docs/decisions/the-step.md).
+//! Chains. If one process acts for both sides of a conversation that has no pauses, it continues the conversation
+//! without the bus and commits the lines together. Only the envelopes that are left at the end go into the outbox and
+//! onto the bus (docs/decisions/the-step.md).
 
 use super::commit::DecidedBatch;
 use super::cover::CoveredRoles;
@@ -13,20 +13,21 @@ use parlor_ports::store::SceneRecord;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// On the embedded bus a smaller batch means that the process keeps up, and then every line takes the bus.
-const LOADED_FROM: usize = 8;
+/// On the embedded bus, only batches of at least this size form chains. A smaller batch means that the process is
+/// keeping up.
+const CHAINED_BATCH_MIN: usize = 8;
 /// The longest chain, whatever the settings say.
 const LINES_MAX: u16 = 1_024;
-/// After this many steps the chains so far are committed: other writers wait for that transaction.
+/// The chains so far are committed after this many steps, because other writers have to wait for the transaction.
 const COMMIT_STEPS: usize = 2_048;
-/// After this many steps other tasks get their turn. A store that keeps nothing commits then too, while the steps
-/// are still in the processor's cache.
-const TURN_STEPS: usize = 192;
+/// The task yields after this many steps. If the store keeps no lines, the steps are also committed then, while they
+/// are still in the CPU's cache.
+const YIELD_STEPS: usize = 192;
 
 /// How far the chains of one batch may go.
 #[derive(Default)]
 pub(super) struct Reach {
-    /// Up to 1, there are no chains.
+    /// The maximum length of a chain; 0 or 1 disables chains.
     steps_max: usize,
     covered: CoveredRoles,
 }
@@ -37,34 +38,34 @@ struct Draft<'a> {
     running: RunningWorld,
     conversation: Arc<Conversation>,
     pace: Option<Duration>,
-    /// What the first speaker remembered. The store does not say who else heard it.
+    /// The messages in the first speaker's memory. The store does not report who else heard them.
     loaded: Vec<Arc<Message>>,
     /// True when there is nothing before `loaded`.
     is_whole: bool,
-    /// What was said since, each message with its audience.
+    /// The messages that the chain has added, each with its audience.
     added: Vec<(Arc<Message>, Arc<[Name]>)>,
     /// The characters that this process is known to act or cover for.
     local: Vec<Arc<Character>>,
 }
 
-/// What becomes of an envelope in a chain.
+/// The result of handling an envelope within a chain.
 #[expect(
     clippy::large_enum_variant,
     reason = "returned and taken apart at once"
 )]
 enum Link {
-    /// It leads to these effects.
+    /// The envelope has these effects.
     Step(Effects),
-    /// It leads to nothing, so nobody needs it.
+    /// The envelope has no effects and need not be sent.
     Nothing,
-    /// It has to take the bus.
+    /// The envelope must be sent on the bus.
     Send,
 }
 
 impl StepRunner {
-    /// How far chains may go in the batch of these scenes, where the settings allow `wanted` lines.
+    /// Determines how far the chains of a batch may go, given that the settings allow `wanted` lines.
     pub(super) async fn reach(&self, scenes: &[Option<SceneRecord>], wanted: u16) -> Reach {
-        let keeps_up = self.outbox_is_the_durability() && scenes.len() < LOADED_FROM;
+        let keeps_up = self.outbox_is_the_durability() && scenes.len() < CHAINED_BATCH_MIN;
         match scenes.iter().flatten().next() {
             Some(scene) if wanted > 1 && !keeps_up => Reach {
                 steps_max: wanted.min(LINES_MAX).into(),
@@ -86,9 +87,11 @@ impl StepRunner {
         let Some(draft) = draft else {
             return batch.push(Progress::Commit(first));
         };
+
         let before = batch.unwritten();
         self.extend_chain(draft, first, batch).await;
-        if batch.unwritten() / TURN_STEPS > before / TURN_STEPS {
+
+        if batch.unwritten() / YIELD_STEPS > before / YIELD_STEPS {
             if batch.unwritten() >= COMMIT_STEPS || !self.store.keeps_lines() {
                 self.commit_so_far(batch).await;
             }
@@ -107,6 +110,7 @@ impl StepRunner {
             effects.follows = true;
             PreparedStep::new(effects, trace)
         };
+
         draft.add(&latest.effects);
         for _ in 1..draft.reach.steps_max {
             let aside = match self.follow(&mut draft, &mut latest, is_overheard).await {
@@ -116,6 +120,7 @@ impl StepRunner {
                 Link::Send => break,
             };
             let answer = self.follow(&mut draft, &mut latest, is_said).await;
+
             batch.add(latest);
             if let Some(aside) = aside {
                 batch.add(follower(aside));
@@ -128,8 +133,8 @@ impl StepRunner {
         batch.add(latest);
     }
 
-    /// Handles the envelope of this kind that `step` sends within its conversation, and takes it out of the step
-    /// unless it has to be sent.
+    /// Handles the first envelope matching `is_wanted` that `step` sends within its conversation. The envelope is
+    /// removed from the step unless it still has to be sent on the bus.
     async fn follow(
         &self,
         draft: &mut Draft<'_>,
@@ -143,6 +148,7 @@ impl StepRunner {
         let Some(at) = found else {
             return Link::Nothing;
         };
+
         let link = self.step_on(draft, &sends[at].envelope).await;
         if let Link::Step(effects) = &link {
             draft.add(effects);
@@ -158,6 +164,7 @@ impl StepRunner {
         let Some(scene) = self.scene_in(draft, envelope) else {
             return Link::Send;
         };
+
         let running = &draft.running;
         let engine = &running.runtime.engine;
         let plan = match engine.decide(&scene) {
@@ -165,6 +172,7 @@ impl StepRunner {
             Decision::Nothing => return Link::Nothing,
             Decision::Refuse(_) | Decision::Unheard => return Link::Send,
         };
+
         if running.is_slow && speak::is_slow(&running.runtime.dialects, &plan) {
             return Link::Send;
         }
@@ -174,25 +182,13 @@ impl StepRunner {
         }
     }
 
-    /// The scene of an envelope; `None` where somebody else acts for its recipient, or the draft knows too little.
+    /// Builds the scene of an envelope from the draft. Returns `None` if this process neither acts nor covers for the
+    /// recipient, or if the draft lacks some of the recipient's memory.
     fn scene_in(&self, draft: &mut Draft<'_>, envelope: &Arc<Envelope>) -> Option<Scene> {
         let (EventBody::Said(heard) | EventBody::Overheard(heard)) = &envelope.body else {
             return None;
         };
-        let known = draft.local.iter().find(|c| c.slug == envelope.recipient);
-        let me = match known {
-            Some(me) => me.clone(),
-            None => {
-                let world = draft.running.runtime.engine.world();
-                let me = world.character(&envelope.recipient);
-                let covered = &draft.reach.covered;
-                let me = me.filter(|me| {
-                    self.local_cast.has(&world.name, me) || covered.has(&world.name, me)
-                })?;
-                draft.local.push(me.clone());
-                me.clone()
-            }
-        };
+        let me = self.local_recipient(draft, envelope)?;
         Some(Scene {
             memory: draft.memory(&me, heard)?,
             shows_feelings: draft.running.runtime.shows_feelings(&me),
@@ -205,16 +201,37 @@ impl StepRunner {
             speaks_itself: false,
         })
     }
+
+    /// Returns the recipient of an envelope if this process acts or covers for it, and caches that in the draft.
+    fn local_recipient(
+        &self,
+        draft: &mut Draft<'_>,
+        envelope: &Envelope,
+    ) -> Option<Arc<Character>> {
+        if let Some(me) = draft.local.iter().find(|c| c.slug == envelope.recipient) {
+            return Some(me.clone());
+        }
+
+        let world = draft.running.runtime.engine.world();
+        let covered = &draft.reach.covered;
+        let me = world
+            .character(&envelope.recipient)
+            .filter(|me| self.local_cast.has(&world.name, me) || covered.has(&world.name, me))?;
+        draft.local.push(me.clone());
+        Some(me.clone())
+    }
 }
 
 impl<'a> Draft<'a> {
-    /// The draft that a step begins; `None` where no chain can follow from it.
+    /// Begins a draft with a step, or returns `None` if no chain can follow from that step.
     fn of(first: &SpokenStep, reach: &'a Reach) -> Option<Self> {
         let running = &first.lines.running;
         let scene = &first.lines.scene;
         let engine = &running.runtime.engine;
-        // Among more than two, the bus decides who answers first. Recall needs the store, and a trace shows every
-        // envelope on its way. An aside on the latest line may be on the bus, and the draft would miss it.
+
+        // With more than two participants, the bus decides who answers first. Recall needs the store. A sampled trace
+        // must show every envelope being sent. An aside on the latest line may still be on the bus, where the draft
+        // would miss it.
         let can_chain = reach.steps_max > 1
             && scene.pace.unwrap_or(engine.pace()).is_zero()
             && scene.conversation.participants.len() == 2
@@ -242,6 +259,7 @@ impl<'a> Draft<'a> {
         let own = own.filter(|new| new.message.conversation_id == id);
         self.added
             .extend(own.map(|new| (new.message.clone(), new.audience.clone())));
+
         if let Guard::Advance { close_at, .. } = effects.guard {
             let conversation = Arc::make_mut(&mut self.conversation);
             conversation.exchanges += 1;
@@ -252,21 +270,23 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// What the store would give as the memory of `me` up to `heard`; `None` where that may hold more than the
-    /// draft knows.
+    /// Returns what the store would load as the memory of `me`, up to `heard`. Returns `None` if that memory may
+    /// contain messages that the draft does not have.
     fn memory(&self, me: &Character, heard: &Message) -> Option<Vec<Arc<Message>>> {
         let window = self.running.runtime.window_of(me) as usize;
         let added = self.added.iter().rev();
         let added = added.skip_while(|(message, _)| message.id != heard.id);
         let added = added.filter(|(_, audience)| audience.contains(&me.name));
         let mut memory: Vec<_> = added.take(window).map(|(said, _)| said.clone()).collect();
+
         let takes_part = self.conversation.has(&me.name);
         if takes_part {
             let loaded = self.loaded.iter().rev();
             let loaded = loaded.filter(|said| said.from == me.name || said.to.contains(&me.name));
             memory.extend(loaded.take(window - memory.len()).cloned());
         }
-        // Somebody outside may have overheard any of the loaded lines.
+
+        // A character outside the conversation may have overheard any of the loaded lines.
         let knows_all = self.is_whole && (takes_part || self.loaded.is_empty());
         memory.reverse();
         (memory.len() == window || knows_all).then_some(memory)

@@ -49,7 +49,8 @@ impl DecidedBatch {
         self.prepared.len()
     }
 
-    /// Adds a step of a chain: the first one as the next event's, the others to the same event.
+    /// Adds a step of a chain. The first step stands for the next event of the batch, and the later steps are
+    /// attributed to that same event.
     pub(super) fn add(&mut self, step: PreparedStep) {
         match self.indexes.last() {
             Some(&index) if step.effects.follows => {
@@ -62,8 +63,8 @@ impl DecidedBatch {
 }
 
 impl StepRunner {
-    /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. An arrival
-    /// that a model decided too late for any of its choice to apply is returned as slow again.
+    /// Writes spoken steps and returns their results in order, waiting for the store as long as it takes. If a model
+    /// has decided an arrival but none of its choice still applies, the arrival is returned as slow again.
     pub async fn write_spoken(&self, mut prepared: Vec<PreparedStep>) -> Vec<BatchItem> {
         let is_decided = |step: &PreparedStep| matches!(step.becomes, PendingResult::Decided(_));
         let indexes = Vec::from_iter((0..prepared.len()).filter(|n| is_decided(&prepared[*n])));
@@ -74,6 +75,7 @@ impl StepRunner {
                 _ => None,
             })
             .collect();
+
         let written = self.write_guarded(prepared).await;
         let written = written.into_iter().map(|(step, _)| BatchItem::Over(step));
         let mut steps: Vec<_> = written.collect();
@@ -94,6 +96,7 @@ impl StepRunner {
         if prepared.is_empty() {
             return Vec::new();
         }
+
         let mut batch = Vec::with_capacity(prepared.len() + 1);
         let mut ends = Vec::with_capacity(prepared.len());
         let first = prepared.first().map(|first| first.trace);
@@ -101,12 +104,14 @@ impl StepRunner {
             batch.push(step.effects);
             ends.push((step.becomes, step.world, step.spans, step.skips_bus));
         }
+
         let begun = trace::tracer().map(|_| (self.clock.now(), Instant::now()));
         let outcomes = self.write(&mut batch, first).await;
         let commit = begun.map(|(began, started)| CommitTiming {
             began,
             took: started.elapsed(),
         });
+
         let mut counts = BatchCounts::default();
         let logs_activity = self.activity.is_wanted();
         let mut steps = Vec::with_capacity(batch.len());
@@ -120,10 +125,11 @@ impl StepRunner {
             if let (Some(spans), Some(commit)) = (spans, &commit) {
                 spans.end(&effects, &becomes, &outcome, commit);
             }
-            steps.push((step_of(effects, becomes, &outcome), outcome));
+            steps.push((result_of(effects, becomes, &outcome), outcome));
         }
+
         if !self.outbox_is_the_durability() {
-            // Also by zero, so that the metric shows that nothing was skipped.
+            // Incremented even by zero, so that the metric exists and shows that nothing was skipped.
             metrics::counter!(metric::LINES_SKIPPED_BROKER).increment(counts.skipped_bus);
         }
         counts.record(&self.traffic);
@@ -135,7 +141,7 @@ impl StepRunner {
         decided.taken
     }
 
-    /// Writes the steps that a batch has so far. It must not end within a chain.
+    /// Writes the steps that the batch has collected so far. Must not be called in the middle of a chain.
     pub(super) async fn commit_so_far(&self, decided: &mut DecidedBatch) {
         let prepared = std::mem::take(&mut decided.prepared);
         let written = self.write_spoken(prepared).await;
@@ -162,6 +168,7 @@ impl StepRunner {
             batch.push(housekeeping);
             self.cleared_by_commit.store(true, Ordering::Relaxed);
         }
+
         let started = Instant::now();
         let mut calls = 0;
         let commit = || {
@@ -170,8 +177,9 @@ impl StepRunner {
         };
         let mut outcomes = self.retry_forever("commit", commit).await;
         let took = started.elapsed();
+
         if calls > 1 && self.outbox_is_the_durability() {
-            sent_again(batch, &mut outcomes);
+            assume_lines_applied(batch, &mut outcomes);
         }
         exemplar::of(trace, || {
             metrics::histogram!(metric::COMMIT_SECONDS).record(took);
@@ -199,9 +207,10 @@ impl StepRunner {
     }
 }
 
-/// An unanswered call may have written these lines, in which case their rows must be sent: with a non-durable bus
-/// nothing else would send them. Rows that were already handled are sent twice, which is harmless.
-fn sent_again(batch: &[Effects], outcomes: &mut [CommitOutcome]) {
+/// Treats the lines of a retried commit as applied. The failed attempt may have written them, in which case their rows
+/// must be sent: with a non-durable bus nothing else would send them. Rows that were already handled are sent twice,
+/// which is harmless.
+fn assume_lines_applied(batch: &[Effects], outcomes: &mut [CommitOutcome]) {
     for (effects, outcome) in batch.iter().zip(outcomes) {
         if matches!(effects.guard, Guard::Advance { .. }) {
             *outcome = CommitOutcome::Applied;
@@ -209,7 +218,7 @@ fn sent_again(batch: &[Effects], outcomes: &mut [CommitOutcome]) {
     }
 }
 
-fn step_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) -> StepResult {
+fn result_of(effects: Effects, becomes: PendingResult, outcome: &CommitOutcome) -> StepResult {
     match (outcome, becomes) {
         (CommitOutcome::Stale, _) => StepResult::Nothing,
         (CommitOutcome::Applied, PendingResult::Parked) => StepResult::Parked,
@@ -243,12 +252,20 @@ fn kind_of(kind: MessageKind) -> usize {
     }
 }
 
+/// Increments a counter, but avoids looking it up if there is nothing to add.
+fn count(name: &'static str, n: u64) {
+    if n > 0 {
+        metrics::counter!(name).increment(n);
+    }
+}
+
 impl BatchCounts {
     fn add(&mut self, effects: &Effects, outcome: &CommitOutcome, world: Option<Arc<World>>) {
         if *outcome == CommitOutcome::Stale {
             self.stale += u64::from(!effects.follows);
             return;
         }
+
         travel::count(effects);
         for new in &effects.messages {
             self.said[kind_of(new.message.kind)] += 1;
@@ -259,8 +276,9 @@ impl BatchCounts {
         // A side thread near the end of its parent's count may end with its first line.
         let closed = effects.opened.iter().filter(|c| !c.is_active()).count();
         self.closed += closed as u64 + u64::from(ends);
+
         let said = effects.messages.len() as u64;
-        // The later steps of a chain name no world: theirs is that of the step before.
+        // The later steps of a chain carry no world; they belong to the world of the preceding step.
         match (world, self.worlds.last_mut()) {
             _ if said == 0 => {}
             (None, Some((_, messages))) if effects.follows => *messages += said,
@@ -273,11 +291,6 @@ impl BatchCounts {
     }
 
     fn record(self, traffic: &Traffic) {
-        let count = |name: &'static str, n: u64| {
-            if n > 0 {
-                metrics::counter!(name).increment(n);
-            }
-        };
         count(metric::DELIVERIES_STALE, self.stale);
         for (kind, said) in KINDS.into_iter().zip(self.said) {
             if said > 0 {
@@ -287,6 +300,7 @@ impl BatchCounts {
         count(metric::FALLBACKS, self.fallbacks);
         count(metric::CONVERSATIONS_OPENED, self.opened);
         count(metric::CONVERSATIONS_CLOSED, self.closed);
+
         for (world, said) in self.worlds {
             traffic.stored(&world.name, said);
             let name = world.name.as_str().to_owned();

@@ -1,5 +1,5 @@
-//! Covering: a process that falls behind also speaks for characters of other processes, so that its chains need not
-//! end at them (docs/decisions/the-step.md).
+//! Covering. A process that falls behind also speaks for the characters of other processes, so that its chains do not
+//! have to stop at those characters (docs/decisions/the-step.md).
 
 use super::StepRunner;
 use parlor_model::world::Pace;
@@ -7,7 +7,7 @@ use parlor_model::{Character, Slug};
 use parlor_ports::presence::{RoleReport, RoleStatus};
 use parlor_ports::store::SceneRecord;
 
-/// With this many unsettled deliveries a process is behind: the broker is then what conversations wait for.
+/// A process with at least this many unsettled deliveries is behind, and its conversations are waiting for the broker.
 const BEHIND_FROM: u64 = 256;
 const ROLES_MAX: u32 = 1_000;
 
@@ -23,8 +23,9 @@ impl CoveredRoles {
 }
 
 impl StepRunner {
-    /// Nobody while this process keeps up. Otherwise the characters whose own process runs right now: one that was
-    /// killed or stopped stays silent, and its inbox fills. `scene` is one of the batch's.
+    /// Returns the processes to cover for in the batch to which `scene` belongs: none, unless this process is behind.
+    /// Only running processes are covered. The characters of a killed or stopped process stay silent, and their
+    /// inboxes fill up.
     pub(super) async fn covered_roles(&self, scene: &SceneRecord) -> CoveredRoles {
         let world = &scene.conversation.world;
         let is_quick = self.running(world).is_some_and(|running| {
@@ -35,7 +36,8 @@ impl StepRunner {
         if !is_quick || !has_others || self.traffic.unsettled() < BEHIND_FROM {
             return CoveredRoles::default();
         }
-        // If the roles can't be read, every line takes the bus.
+
+        // If the roles can't be read, nobody is covered.
         let roles = self.store.roles(ROLES_MAX).await.unwrap_or_default();
         let now = self.clock.now();
         let running = roles.into_iter().filter(|role| {

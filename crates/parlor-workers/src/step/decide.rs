@@ -7,8 +7,8 @@ use super::{
     speak, unknown_character, unknown_world,
 };
 use parlor_engine::{Decision, Scene};
-use parlor_model::Envelope;
 use parlor_model::world::Pace;
+use parlor_model::{Character, Envelope, World};
 use parlor_ports::store::SceneRecord;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -27,28 +27,16 @@ impl StepRunner {
         };
         let runtime = &running.runtime;
         let world = runtime.engine.world();
-        let Some(me) = world.character(&event.recipient) else {
-            if world.may_have_left(&event.recipient) {
-                return Break(Progress::Over(StepResult::Nothing));
-            }
-            return Break(refuse(unknown_character(event)));
-        };
-        let Some(record) = record else {
-            let id = event.conversation;
-            return Break(refuse(format!("the store has no conversation {id}")));
-        };
-        if record.conversation.world != world.name {
-            return Break(refuse(format!(
-                "conversation {} belongs to another world, '{}'",
-                event.conversation, record.conversation.world
-            )));
-        }
+        let me = recipient_of(event, world)?;
+        let record = check_record(event, world, record)?;
+
         if record.paused {
             let inbox = world.inbox_in(&record.conversation, me);
             let spans = StepSpans::of(event, || inbox.clone(), &batch_timer.decided(event));
             let parked = self.park(event, inbox);
             return Break(Progress::Commit(parked.tracked(spans)));
         }
+
         let mut recalled = record.recalled;
         recalled.retain(|line| world.may_remember(me, line));
         let scene = Scene {
@@ -62,6 +50,7 @@ impl StepRunner {
             speaks_itself: given.is_some(),
             shows_feelings: runtime.shows_feelings(me),
         };
+
         let mut decision = runtime.engine.decide(&scene);
         if let Some(given) = given {
             given.put_into(&mut decision);
@@ -69,6 +58,7 @@ impl StepRunner {
         if let Decision::Unheard = decision {
             self.end_unheard(std::slice::from_ref(event)).await;
         }
+
         let timer = batch_timer.decided(event);
         let plan = match decision {
             Decision::Speak(plan) => plan,
@@ -80,6 +70,7 @@ impl StepRunner {
                 return Break(Progress::Over(StepResult::Nothing));
             }
         };
+
         let is_slow = running.is_slow && speak::is_slow(&runtime.dialects, &plan);
         let lines = DecidedStep {
             delivered: event.clone(),
@@ -93,4 +84,36 @@ impl StepRunner {
         }
         Continue(lines)
     }
+}
+
+/// Finds the character that an event is for. An unknown recipient ends the step: quietly if it may have left the
+/// world, and otherwise with a refusal.
+fn recipient_of<'w>(
+    event: &Envelope,
+    world: &'w World,
+) -> ControlFlow<Progress, &'w Arc<Character>> {
+    match world.character(&event.recipient) {
+        Some(me) => Continue(me),
+        None if world.may_have_left(&event.recipient) => Break(Progress::Over(StepResult::Nothing)),
+        None => Break(refuse(unknown_character(event))),
+    }
+}
+
+/// Refuses the event unless its conversation exists and belongs to `world`.
+fn check_record(
+    event: &Envelope,
+    world: &World,
+    record: Option<SceneRecord>,
+) -> ControlFlow<Progress, SceneRecord> {
+    let Some(record) = record else {
+        let id = event.conversation;
+        return Break(refuse(format!("the store has no conversation {id}")));
+    };
+    if record.conversation.world != world.name {
+        return Break(refuse(format!(
+            "conversation {} belongs to another world, '{}'",
+            event.conversation, record.conversation.world
+        )));
+    }
+    Continue(record)
 }

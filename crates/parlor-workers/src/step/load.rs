@@ -14,6 +14,7 @@ impl StepRunner {
     ) -> (Vec<Option<SceneRecord>>, BatchTimer) {
         let started = Instant::now();
         let received_at = self.clock.now();
+
         let requests: Vec<_> = events.iter().map(|event| self.request(event)).collect();
         let scenes = || self.store.scenes(&requests);
         let records = match events {
@@ -21,6 +22,7 @@ impl StepRunner {
             _ => self.retry_forever("scenes", scenes).await,
         };
         self.refresh_casts(events, &records).await;
+
         let timer = BatchTimer {
             received_at,
             started,

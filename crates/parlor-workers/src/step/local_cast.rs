@@ -1,4 +1,4 @@
-//! The characters for whom this process acts. A chain goes on among them.
+//! The characters for whom this process acts. A chain can continue among these characters.
 
 use foldhash::{HashMap, HashSet};
 use parking_lot::RwLock;

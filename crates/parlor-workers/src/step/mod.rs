@@ -1,5 +1,5 @@
-//! The step with its input and output: load scenes, decide, speak, settle, commit. One query and one
-//! transaction carry a whole batch.
+//! The step and its I/O: load scenes, decide, speak, settle, commit. A whole batch is loaded with one query and
+//! written in one transaction.
 
 mod batch;
 mod cancellation;
@@ -108,7 +108,7 @@ pub enum BatchItem {
 pub struct DeferredStep(DeferredWork);
 
 enum DeferredWork {
-    /// Lines without words.
+    /// Lines whose words are still to be generated.
     Lines(DecidedStep),
     /// An arrival for which a model decides who travels on.
     Arrival(PendingDecision),
@@ -179,7 +179,7 @@ impl PreparedStep {
     }
 }
 
-/// A world as it runs here.
+/// A world's runtime, together with what this process derives from its dialects.
 #[derive(Clone)]
 pub(crate) struct RunningWorld {
     pub(crate) runtime: Arc<WorldRuntime>,
@@ -209,7 +209,7 @@ pub struct StepRunner {
     clock: Arc<dyn Clock>,
     /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
     clears_own_row: bool,
-    /// Rows that were sent and whose removal can ride along with the next commit.
+    /// Outbox rows that were sent. The next commit deletes them.
     sent: Mutex<Vec<EventId>>,
     /// Whether a commit has cleared some of those rows since the last check.
     cleared_by_commit: AtomicBool,
@@ -217,18 +217,18 @@ pub struct StepRunner {
     /// Reports what this process settles.
     pub activity: ActivityLog,
     pub(crate) served: ServedInboxes,
-    /// The talks that characters have lately recalled from.
+    /// The talks from which characters have recently recalled lines.
     pub(crate) past: PastCache,
     pub(crate) facts: PostedFacts,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
     /// Held from sweeping bots out of the directory until their inboxes are deleted.
     pub(crate) sweeping: tokio::sync::Mutex<()>,
-    /// When this process reached the store, which decides whose lease it may take for expired.
+    /// The times at which this process reached the store. They determine which leases it may treat as expired.
     pub contact: Arc<StoreContact>,
 }
 
-/// An event on its way through a batch.
+/// The state of an event in a batch: finished, ready to commit, or deferred to the slow path.
 #[expect(
     clippy::large_enum_variant,
     reason = "one for each event, moved at once; most are the large one"
@@ -317,7 +317,7 @@ impl StepRunner {
         self.decision_model(world).is_some() || self.running(world).is_some_and(|p| p.is_slow)
     }
 
-    /// Has models decide where the characters of these worlds go, and the rules in all others.
+    /// Sets the models that decide where the characters of these worlds go. In all other worlds the rules decide.
     pub fn let_decide(&self, decision_models: HashMap<Slug, Arc<dyn DecisionModel>>) {
         *self.decision_models.write() = decision_models;
     }
@@ -384,19 +384,20 @@ impl StepRunner {
         let mut steps = vec![StepResult::Nothing; events.len()];
         let mut taken: Vec<_> = self.take(events, 1).await.into_iter().enumerate().collect();
         while !taken.is_empty() {
-            let mut places = Vec::new();
+            let mut indexes = Vec::new();
             let mut slow = Vec::new();
-            for (place, taken) in taken {
+            for (index, taken) in taken {
                 match taken {
-                    BatchItem::Over(step) => steps[place] = step,
+                    BatchItem::Over(step) => steps[index] = step,
                     BatchItem::Slow(deferred) => {
-                        places.push(place);
+                        indexes.push(index);
                         slow.push(self.speak(*deferred));
                     }
                 }
             }
+
             let spoken = self.write_spoken(join_all(slow).await).await;
-            taken = places.into_iter().zip(spoken).collect();
+            taken = indexes.into_iter().zip(spoken).collect();
         }
         steps
     }
@@ -417,12 +418,14 @@ impl StepRunner {
     pub async fn say(&self, event: &Arc<Envelope>, text: String, last: bool) -> StepResult {
         let (records, timer) = self.load(std::slice::from_ref(event)).await;
         let record = records.into_iter().next().flatten();
+
         let given = Some(SuppliedWords { text, last });
         let mut decided = DecidedBatch::with_capacity(1);
         decided.push(match self.decide(event, record, &timer, given).await {
             Continue(lines) => Progress::Commit(self.settle(self.find_words(lines).await)),
             Break(over) => over,
         });
+
         match self.commit(decided).await.pop() {
             Some(BatchItem::Over(step)) => step,
             Some(BatchItem::Slow(_)) | None => StepResult::Nothing,
@@ -441,7 +444,8 @@ impl StepRunner {
                 return prepared;
             }
         };
-        payer::name_in(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
+
+        payer::set_in_prompts(&mut lines.plan, &lines.scene.conversation, &**self.store()).await;
         let world = lines.running.runtime.engine.world();
         let posted = self.facts.of(world, &**self.store()).await;
         for line in &mut lines.plan.lines {
@@ -449,6 +453,7 @@ impl StepRunner {
                 FactMind::add_to_own_life(world, &posted, prompt);
             }
         }
+
         let delivered = lines.delivered.clone();
         if lines.plan.lines.iter().any(|line| line.late) {
             return self.settle(self.find_words(lines).await);

@@ -6,8 +6,12 @@ use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use uuid::Uuid;
 
-/// Names the payer in the prompts of a step in `conversation`.
-pub(super) async fn name_in(plan: &mut Plan, conversation: &Conversation, store: &dyn Store) {
+/// Sets the payer in each prompt of a step in `conversation`, unless the prompt already has one.
+pub(super) async fn set_in_prompts(
+    plan: &mut Plan,
+    conversation: &Conversation,
+    store: &dyn Store,
+) {
     let payer = find(conversation, store).await.unwrap_or_else(|error| {
         tracing::warn!(%error, "who pays for a line is unknown, so its world alone does");
         None
@@ -19,16 +23,16 @@ pub(super) async fn name_in(plan: &mut Plan, conversation: &Conversation, store:
     }
 }
 
-/// Gossip, and gossip about that, is paid like the conversation that it all came of.
+/// Finds the payer. A side thread, however deeply nested, has the payer of the conversation at its root.
 async fn find(conversation: &Conversation, store: &dyn Store) -> PortResult<Option<Uuid>> {
-    let mut started = conversation.id;
+    let mut root = conversation.id;
     let mut parent = conversation.parent_id;
     while let Some(id) = parent {
-        started = id;
+        root = id;
         parent = store
             .conversation(id)
             .await?
             .and_then(|found| found.parent_id);
     }
-    store.payer(started).await
+    store.payer(root).await
 }

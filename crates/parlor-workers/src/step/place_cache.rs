@@ -1,8 +1,8 @@
 //! This process's cache of places. It lets a batch of arrivals be decided without asking the store who is there, and
 //! the next batch be decided while this one is being written.
 //!
-//! The cache only proposes. A move is written under its guard, which checks the store. If the store disagrees, or an
-//! arrival would end without a move, the place is reloaded.
+//! The cache is not authoritative: a move is written under its guard, which checks the store. If the store disagrees,
+//! or an arrival would end without a move, the place is reloaded.
 
 use super::reservations::{PlaceKey, Reservations};
 use chrono::{DateTime, TimeDelta, Utc};
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn who_comes_is_here_for_the_batch_and_for_others_once_that_is_written() {
+    fn newcomers_are_visible_to_their_batch_at_once_and_to_others_after_the_commit() {
         let places = ["hut", "hall"].map(|name| Arc::new(Place::new(slug(name), name)));
         let mut cached = hut(&["a", "b"]);
         cached.receive(Arrival::from_move(&made("hall", "hut", &["c", "d"])).unwrap());
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_room_is_known_for_a_moment_and_not_while_the_world_is_paused() {
+    fn a_cached_place_is_not_trusted_once_it_is_old_paused_or_invalidated() {
         let mut cached = hut(&["a"]);
         let soon = DateTime::UNIX_EPOCH + FRESH_FOR / 2;
         assert!(cached.is_known(soon) && !cached.is_known(soon + FRESH_FOR));
@@ -291,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn a_move_that_does_not_tell_all_tells_nothing() {
+    fn an_incomplete_move_yields_no_arrival() {
         let mut old = made("hall", "hut", &["a"]);
         old.tired.clear();
         assert!(Arrival::from_move(&old).is_none());

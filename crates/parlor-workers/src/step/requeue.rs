@@ -31,6 +31,7 @@ impl StepRunner {
         let tries = delivered.tries();
         let event = scene.envelope.id;
         let wait = speak::wait(engine.seed(), event, tries, error.retry_after());
+
         metrics::counter!(metric::WAITS).increment(1);
         let trace_id = delivered.trace_id().simple();
         let conversation = delivered.conversation;
@@ -41,6 +42,7 @@ impl StepRunner {
             tracing::debug!(character = %scene.me.slug, %event, %conversation, %trace_id, tries,
                 %error, "still no words found");
         }
+
         let inbox = engine.world().inbox_in(&scene.conversation, &scene.me);
         self.retry_later(delivered, inbox, tries.saturating_add(1), wait)
     }
@@ -57,11 +59,13 @@ impl StepRunner {
         let runtime = self.runtime(&delivered.world);
         let seed = runtime.map_or(0, |runtime| runtime.engine.seed());
         let wait = speak::wait(seed, event, tries, error.retry_after());
+
         metrics::counter!(metric::WAITS).increment(1);
         if tries == 0 {
             let character = &delivered.recipient;
             tracing::warn!(%character, %event, %error, "no words found yet; the line waits");
         }
+
         self.retry_later(delivered, inbox, tries.saturating_add(1), wait)
     }
 

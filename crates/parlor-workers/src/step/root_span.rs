@@ -1,4 +1,4 @@
-//! The roots of traces: what people start and say, recorded once it is written.
+//! The root spans of traces. They cover what people start and say, and are recorded after it has been written.
 
 use super::StepRunner;
 use super::spans::{CommitTiming, created};
@@ -23,12 +23,14 @@ impl RootSpan {
         if !self.wants(trace) {
             return;
         }
+
         let current = ActiveSpan::now().map(|here| (here.join(trace), here.place()));
         let (parent, link) = match current {
             Some((true, place)) => (place.span, None),
             Some((false, place)) => (0, Some((place.trace, place.span))),
             None => (0, None),
         };
+
         let place = SpanContext::new(trace, parent);
         let id = trace::made_id(EventId(trace));
         let mut span = Span::new(place, id, SpanKind::Internal, name);

@@ -33,6 +33,7 @@ impl StepRunner {
             Ok(spoken) => spoken,
             Err(error) => return self.wait(&lines, &error).tracked(step.spans),
         };
+
         let engine = &lines.running.runtime.engine;
         let mut effects = engine.settle(&lines.scene, lines.plan, spoken, self.clock.now());
         for said in &mut effects.messages {
@@ -41,6 +42,7 @@ impl StepRunner {
         if self.clears_own_row {
             effects.clears.push(lines.delivered.id);
         }
+
         PreparedStep {
             effects,
             becomes: PendingResult::Step,

@@ -127,6 +127,7 @@ impl StepSpans {
             (_, PendingResult::Parked) => (false, "parked"),
             (_, PendingResult::Waits(_)) => (false, "waits"),
         };
+
         self.add_commit(written);
         let sends = if done { &effects.sends[..] } else { &[] };
         self.record(done, became, written, sends);
@@ -166,6 +167,7 @@ impl StepSpans {
             .with("parlor.step", became)
             .at(self.began, took);
         self.tracer.record(process);
+
         for span in self.parts {
             self.tracer.record(Span { parent: id, ..span });
         }

@@ -75,11 +75,13 @@ impl LineSpans {
         let WordSource::Prompt(prompt) = &line.words else {
             return speak_line(running, line).await;
         };
+
         let id = trace::within_id(self.place.span, LINES_FROM + n);
         let here = ActiveSpan::at(SpanContext::new(self.place.trace, id));
         let began = self.tracer.now();
         let started = Instant::now();
         let spoken = here.during(speak_line(running, line)).await;
+
         let name = format!("speak {}", prompt.speaker.dialect);
         let mut span = Span::new(self.place, id, SpanKind::Internal, name)
             .at(began, started.elapsed())
@@ -99,6 +101,7 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Ut
         WordSource::Given(text) => return Ok(Utterance::new(text)),
         WordSource::Prompt(prompt) => prompt,
     };
+
     let started = Instant::now();
     let dialect = &prompt.speaker.dialect;
     let spoken = match running.runtime.dialects.get(dialect) {
@@ -106,6 +109,7 @@ async fn speak_line(running: &RunningWorld, line: &PlannedLine) -> PortResult<Ut
         None => Err(unknown_dialect(dialect)),
     };
     running.meters.count(dialect, &spoken, started.elapsed());
+
     match spoken {
         Err(error) if !error.is_retryable() => {
             tracing::warn!(character = %prompt.speaker.slug, %error, "no words found");
@@ -216,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_comes_back_before_the_other_side_asked_for() {
+    fn a_wait_is_at_least_the_requested_delay() {
         let retry_after = Duration::from_secs(90);
         let wait = wait(7, EventId(Uuid::from_u128(1)), 0, Some(retry_after));
         assert!(wait > retry_after && wait <= retry_after + WAIT_FIRST);

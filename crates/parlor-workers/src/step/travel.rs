@@ -22,15 +22,15 @@ use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Most reloads of a place after losing a race; after that the arrival waits.
+/// How often a place is reloaded after a lost race. After that, the arrival goes back into the outbox.
 const ATTEMPTS_MAX: u32 = 8;
 /// How long the arrival then waits.
 const BUSY_WAIT: Duration = Duration::from_millis(50);
-/// Most times a model is asked about an arrival: everyone it chooses may have left while it was thinking.
+/// How often a model may be asked about one arrival. Everyone it chooses may have left by the time it answers.
 const ASKED_MAX: u32 = 2;
 /// How long a group waits before retrying when nobody is there, or no place has room.
 const NOBODY_WAIT: Duration = Duration::from_secs(1);
-/// Most recent scenes shown to a model, for the place and for each occupant.
+/// Maximum number of recent scenes shown to a model, for the place and for each occupant.
 const REMEMBERED_MAX: u32 = 20;
 
 /// An arrival on its way through the step.
@@ -101,6 +101,7 @@ impl StepRunner {
             let place_key = first.place_key();
             let here = open.extract_if(.., |(_, arrival)| arrival.place_key() == place_key);
             let mut here: Vec<_> = here.collect();
+
             let mut attempts = 0;
             while !here.is_empty() {
                 attempts += 1;
@@ -129,13 +130,14 @@ impl StepRunner {
         let began = self.clock.now();
         let started = Instant::now();
         let mut cached = self.place_cache.lock(place_key).await;
-        let (incoming, is_sure) = self
+        let (incoming, is_from_store) = self
             .load_place(&mut cached, place_key, arrivals, attempts)
             .await;
         let took = started.elapsed();
+
         let mut taken: Vec<Option<BatchItem>> = Vec::with_capacity(arrivals.len());
         let mut prepared = Vec::new();
-        let mut at = Vec::new();
+        let mut indexes = Vec::new();
         let mut leaving = Vec::new();
         for (n, ((_, arrival), group)) in arrivals.iter().zip(incoming).enumerate() {
             cached.receive(group);
@@ -150,13 +152,13 @@ impl StepRunner {
                     leaving.push(self.leaving.take(place_key, who));
                     cached.apply(&step.effects, places);
                     prepared.push(step);
-                    at.push(n);
+                    indexes.push(n);
                     None
                 }
-                _ if !is_sure => None,
+                _ if !is_from_store => None,
                 Progress::Commit(step) => {
                     prepared.push(step);
-                    at.push(n);
+                    indexes.push(n);
                     None
                 }
                 Progress::Over(step) => Some(BatchItem::Over(step)),
@@ -166,6 +168,7 @@ impl StepRunner {
         }
         let stay = cached.take_newcomers();
         drop(cached);
+
         let written = self.write_moves(prepared, attempts > ATTEMPTS_MAX).await;
         let mut cached = self.place_cache.lock(place_key).await;
         if written.iter().all(Option::is_some) {
@@ -174,7 +177,8 @@ impl StepRunner {
             cached.invalidate();
         }
         drop((cached, leaving));
-        for (n, step) in at.into_iter().zip(written) {
+
+        for (n, step) in indexes.into_iter().zip(written) {
             taken[n] = step.map(BatchItem::Over);
         }
         taken
@@ -204,6 +208,7 @@ impl StepRunner {
                 return (incoming, false);
             }
         }
+
         let ids = arrivals.iter().map(|(_, arrival)| Some(arrival.event.id));
         let ids: Vec<_> = ids.collect();
         let records = self.places(place_key, &ids).await;
@@ -229,6 +234,7 @@ impl StepRunner {
         let mut records = self
             .retry_forever("places", || self.store.places(&requests))
             .await;
+
         for record in &mut records {
             let mut counted = std::mem::take(&mut record.crowds).into_iter();
             let crowd = |place: &Arc<Place>| {
@@ -258,10 +264,12 @@ impl StepRunner {
                 event.recipient, world.name
             ));
         };
+
         if record.paused {
             let parked = self.park(&arrival.delivered, world.inbox_of_place(place));
             return Progress::Commit(parked.tracked(arrival.spans));
         }
+
         let down = self.places_down(&world.name);
         let stop = Stop {
             world,
@@ -285,6 +293,7 @@ impl StepRunner {
             }
             ArrivalOutcome::Send(departure) => Some(departure),
         };
+
         let choice = arrival.choice.as_ref();
         let chosen = choice.and_then(|choice| choice.at(&stop, travel));
         if let (Some(_), Some(decision_model)) = (&departure, self.decision_model(&world.name))
@@ -292,27 +301,10 @@ impl StepRunner {
             && !arrival.undecided
             && arrival.asked < ASKED_MAX
         {
-            let (free, reservation) = self.reservations.of(&world.name, &place.slug, record);
-            let stop = Stop {
-                record: &free,
-                ..stop
-            };
-            let pending = PendingDecision {
-                arrival: ArrivalStep {
-                    _reservation: Some(Arc::new(reservation)),
-                    ..arrival
-                },
-                asked: travel::question_of(&stop, travel),
-                past: PastRequest {
-                    world: world.name.clone(),
-                    place: place.slug.clone(),
-                    people: free.here.iter().map(|here| here.slug.clone()).collect(),
-                    limit: world.memory.window.min(REMEMBERED_MAX),
-                },
-                decision_model,
-            };
+            let pending = self.prepare_question(arrival, &stop, travel, decision_model);
             return defer(DeferredWork::Arrival(pending));
         }
+
         let onward = match (&departure, &chosen) {
             (None, _) => None,
             // The model's choice wins over the rules, if any of it still applies.
@@ -322,27 +314,70 @@ impl StepRunner {
                 Some((departure, incident, MovedBy::Script))
             }
         };
+
         let pace = record.pace.map_or(engine.pace(), Pace::duration);
-        let mut effects = stop.settle(onward, self.clock.now(), pace);
+        let effects = stop.settle(onward, self.clock.now(), pace);
+        Progress::Commit(self.prepare_arrival(world, arrival, effects))
+    }
+
+    /// Turns the effects of a decided arrival into a step that can be committed.
+    fn prepare_arrival(
+        &self,
+        world: &Arc<World>,
+        arrival: ArrivalStep,
+        mut effects: Effects,
+    ) -> PreparedStep {
         if self.clears_own_row {
             effects.clears.push(arrival.delivered.id);
         }
-        Progress::Commit(PreparedStep {
+        PreparedStep {
             effects,
             world: Some(world.clone()),
-            trace: event.trace_id(),
+            trace: arrival.event.trace_id(),
             spans: arrival.spans.clone(),
             skips_bus: false,
             becomes: PendingResult::Arrived(Box::new(arrival)),
-        })
+        }
+    }
+
+    /// Reserves the free occupants of the place, and prepares to ask the model which of them travel on.
+    fn prepare_question(
+        &self,
+        arrival: ArrivalStep,
+        stop: &Stop<'_>,
+        travel: &Travel,
+        decision_model: Arc<dyn DecisionModel>,
+    ) -> PendingDecision {
+        let (world, place) = (stop.world, stop.place);
+        let (free, reservation) = self.reservations.of(&world.name, &place.slug, stop.record);
+        let stop = Stop {
+            record: &free,
+            ..*stop
+        };
+
+        PendingDecision {
+            arrival: ArrivalStep {
+                _reservation: Some(Arc::new(reservation)),
+                ..arrival
+            },
+            asked: travel::question_of(&stop, travel),
+            past: PastRequest {
+                world: world.name.clone(),
+                place: place.slug.clone(),
+                people: free.here.iter().map(|here| here.slug.clone()).collect(),
+                limit: world.memory.window.min(REMEMBERED_MAX),
+            },
+            decision_model,
+        }
     }
 
     pub(super) async fn ask_model(&self, pending: PendingDecision) -> ArrivalStep {
         let mut arrival = pending.arrival;
-        let before = self.before(&arrival, &pending.past).await;
+        let before = self.history(&arrival, &pending.past).await;
         let question = question(pending.asked, &before);
         let decides = pending.decision_model.decide(&question);
         let decided = arrival.during("decide", decides).await;
+
         arrival.asked += 1;
         match decided.map(|answer| TravelChoice::read(&answer)) {
             Ok(Ok(choice)) => arrival.choice = Some(choice),
@@ -356,7 +391,7 @@ impl StepRunner {
     }
 
     /// Describes what happened before an arrival. Empty on failure: a question without history is better than none.
-    async fn before(&self, arrival: &ArrivalStep, past: &PastRequest) -> String {
+    async fn history(&self, arrival: &ArrivalStep, past: &PastRequest) -> String {
         let Some(made) = arrival.event.arriving().filter(|_| past.limit > 0) else {
             return String::new();
         };
@@ -380,6 +415,7 @@ impl StepRunner {
         };
         let arrivals: Vec<_> = prepared.iter().map(arrival).collect();
         let steps = self.write_guarded(prepared).await;
+
         let mut written = Vec::with_capacity(steps.len());
         for ((step, outcome), arrival) in steps.into_iter().zip(arrivals) {
             written.push(match (outcome, arrival) {
@@ -419,7 +455,7 @@ impl StepRunner {
     }
 }
 
-/// What happens, in the words of the place's dialect.
+/// Describes the incident at a place, using the place's dialect if it has one.
 async fn narrate(
     running: &RunningWorld,
     stop: &Stop<'_>,
@@ -433,6 +469,7 @@ async fn narrate(
     let Some((name, dialect)) = dialect else {
         return travel::incident_of(place, departure, None);
     };
+
     let prompt = travel::prompt_of(stop.world, place, departure, name, stop.dice);
     let speaks = async {
         let said = dialect.speak(&prompt).await;
@@ -452,7 +489,7 @@ fn question(asked: TravelQuestion, before: &str) -> DecisionRequest {
         .checked(|answer| TravelChoice::read(answer).map(|_| ()))
 }
 
-/// Counts what was written.
+/// Counts the committed moves in the metrics.
 pub(super) fn count(effects: &Effects) {
     for new in &effects.moves {
         metrics::counter!(metric::MOVES, "by" => new.made.by.word()).increment(1);

@@ -1,4 +1,4 @@
-//! The cast role: acts for a whole cast, also for those who join it while the role runs.
+//! The cast role acts for a whole cast, including characters that join it while the role runs.
 
 use crate::worker::character::{CharacterRole, RoleFactory};
 use parlor_model::world::InboxKind;
@@ -14,13 +14,13 @@ use tokio_util::sync::CancellationToken;
 pub enum CastFilter {
     /// Everyone except those who register themselves; their own host acts for them.
     All,
-    /// Those who are not in the world's file.
+    /// Only the characters that are not in the world's file.
     Newcomers,
 }
 
-/// A [`CharacterRole`] for those who are there at first, and one for each group that joins.
+/// Runs one [`CharacterRole`] for the initial cast, and another for each group that joins later.
 pub struct CastRole {
-    /// The world, which the runner must have.
+    /// The runner must be running this world.
     pub world: Slug,
     pub whom: CastFilter,
     pub factory: RoleFactory,
@@ -37,6 +37,7 @@ impl CastRole {
         if self.whom == CastFilter::All {
             self.factory.runner.local_cast.add_all(&self.world);
         }
+
         let mut served = HashSet::new();
         let mut roles = JoinSet::new();
         let ended = loop {
@@ -55,18 +56,20 @@ impl CastRole {
                 },
             }
         };
+
         cancel.cancel();
         while roles.join_next().await.is_some() {}
         ended
     }
 
-    /// A role for the inboxes that nobody serves yet, if there are any.
+    /// Returns a role for the inboxes that are not yet in `served`, if there are any, and adds them to it.
     fn role_for_newcomers(&self, served: &mut HashSet<String>) -> Option<CharacterRole> {
         let world = self.factory.runner.worlds().get(&self.world)?;
         if world.routing.inbox == InboxKind::Place {
             // Their messages go to their places, which have their own roles.
             return None;
         }
+
         let wanted = |character: &&Arc<Character>| match character.origin {
             Origin::World => self.whom == CastFilter::All,
             Origin::Catalogue => true,

@@ -1,5 +1,5 @@
-//! The character role: takes events from inboxes, steps, sends, acknowledges. One service may act
-//! for one character or for a whole cast.
+//! The character role takes events from inboxes, runs them through the step, sends the results and acknowledges the
+//! deliveries. One role may act for one character or for a whole cast.
 
 use crate::relay::RelayHandle;
 use crate::step::{
@@ -22,15 +22,15 @@ use uuid::Uuid;
 /// How many deliveries a role works on at the same time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Concurrency {
-    /// Most unsettled deliveries: enough to keep every lane full.
+    /// Maximum number of unsettled deliveries. It should be enough to keep every lane full.
     pub prefetch: u16,
-    /// Most deliveries in one step, which takes whatever is waiting. Larger batches cost less per message but make
-    /// the first one wait longer.
+    /// Maximum number of deliveries in one batch, which takes whatever is waiting. Larger batches cost less per message
+    /// but make the first one wait longer.
     pub batch_max: usize,
     /// Batches in flight at once: while one waits for its commit, another loads.
     pub lanes: usize,
-    /// Most slow lines (a language model's) spoken concurrently. A world with a slow dialect may have this many
-    /// additional unsettled deliveries.
+    /// Maximum number of slow lines (a language model's) that are generated concurrently. A world with a slow dialect
+    /// may have this many additional unsettled deliveries.
     pub slow_max: u16,
     /// Minimum time between the starts of two batches; deliveries that arrive meanwhile are handled together. Zero
     /// if batches have little overhead.
@@ -90,7 +90,7 @@ pub struct CharacterRole {
     listening: Option<PortResult<Box<dyn Subscription>>>,
 }
 
-/// What is needed to finish a batch.
+/// Handles a batch of deliveries, from receipt to acknowledgement.
 #[derive(Clone)]
 pub(crate) struct Lane {
     world: Arc<World>,
@@ -118,8 +118,8 @@ impl RoleFactory {
         }
     }
 
-    /// A role in the consumer group of the whole cast, whether its inboxes are consumed together or separately. On
-    /// Kafka a group with another name would receive all messages again.
+    /// Creates a role for `inboxes`. It always joins the consumer group of the whole cast, even if it consumes only
+    /// some of the inboxes, because on Kafka a group with another name would receive all messages again.
     pub fn role(&self, world: Arc<World>, inboxes: Vec<String>) -> CharacterRole {
         let mut factory = self.clone();
         if !self.handling.effort.is_zero() {
@@ -179,8 +179,9 @@ impl CharacterRole {
             handling: self.factory.handling,
             chain: load.chain,
         };
+
         let batch_max = load.batch_max.max(1);
-        // Also in a world that has no slow lines yet: a model may be connected later.
+        // Every world gets a slow path, even without a slow dialect, because a model may be connected later.
         let (slow, spoken) = SlowPath::new(lane.runner.clone(), load.slow_max.into(), batch_max);
         let weak = slow.downgrade();
         let again = move |delivery, deferred| {
@@ -190,7 +191,8 @@ impl CharacterRole {
         };
         let writer = tokio::spawn(lane.clone().write_spoken(spoken, batch_max, again));
         let _abandon_on_drop = slow.guard();
-        let ended = hand_out(&mut *subscription, load, lane, &slow, &cancel).await;
+
+        let ended = dispatch_batches(&mut *subscription, load, lane, &slow, &cancel).await;
         slow.end().await;
         if let Err(error) = writer.await {
             tracing::error!(%error, "the writer of slow lines failed; they will be redelivered");
@@ -200,7 +202,7 @@ impl CharacterRole {
 }
 
 /// Hands batches to lanes until cancelled, then waits for those in flight.
-async fn hand_out(
+async fn dispatch_batches(
     subscription: &mut dyn Subscription,
     load: Concurrency,
     lane: Lane,
@@ -210,6 +212,7 @@ async fn hand_out(
     let lanes = Arc::new(Semaphore::new(load.lanes.max(1)));
     let tasks = TaskTracker::new();
     let mut not_before = Instant::now();
+
     let ended = loop {
         let permit = tokio::select! {
             () = cancel.cancelled() => break Ok(()),
@@ -225,6 +228,7 @@ async fn hand_out(
             } => deliveries,
         };
         not_before = Instant::now() + load.apart;
+
         match deliveries {
             Ok(deliveries) => {
                 let lane = lane.clone();
@@ -238,6 +242,7 @@ async fn hand_out(
             Err(error) => break Err(error),
         }
     };
+
     tasks.close();
     tasks.wait().await;
     ended
@@ -266,7 +271,7 @@ impl Lane {
         self.runner.traffic.delivered(inboxes);
     }
 
-    /// The way of a message, for a batch of them. Slow lines leave it after the commit, for the slow path.
+    /// Takes a batch of deliveries through the whole step. Slow lines are handed to the slow path after the commit.
     async fn handle(&self, deliveries: Vec<Delivery>, slow: &SlowPath) {
         let (events, unsettled) = self.consume(deliveries).await;
         let mut batch = StepBatch::load(&self.runner, &events, self.chain).await;
@@ -274,19 +279,20 @@ impl Lane {
             let spoken = batch.speak(decided).await;
             batch.settle(spoken).await;
         }
-        let (rows, verdicts) = unsettled.after(batch.commit().await, slow);
+        let (rows, verdicts) = unsettled.finish(batch.commit().await, slow);
         self.relay.send(rows).await;
         self.acknowledge(verdicts).await;
     }
 
-    /// Takes the events out of deliveries, and turns away what can't be an event of this inbox.
+    /// Extracts the events from deliveries, and rejects deliveries that are not valid events for their inbox.
     async fn consume(
         &self,
         deliveries: Vec<Delivery>,
     ) -> (Vec<Arc<Envelope>>, UnsettledDeliveries) {
         self.count_received(&deliveries);
         let world = self.world(&deliveries).await;
-        let mut ends = Vec::with_capacity(deliveries.len());
+
+        let mut verdicts = Vec::with_capacity(deliveries.len());
         let mut events = Vec::with_capacity(deliveries.len());
         let mut handled = Vec::with_capacity(deliveries.len());
         let mut unheard = Vec::new();
@@ -296,13 +302,14 @@ impl Lane {
                     events.push(event);
                     handled.push(delivery);
                 }
-                Err(_) if is_for_nobody(&world, &delivery) => {
+                Err(_) if recipient_has_left(&world, &delivery) => {
                     unheard.extend(delivery.content.as_ref().ok().cloned());
-                    ends.push((delivery, Verdict::Ack));
+                    verdicts.push((delivery, Verdict::Ack));
                 }
-                Err(reason) => ends.push((delivery, Verdict::DeadLetter(reason))),
+                Err(reason) => verdicts.push((delivery, Verdict::DeadLetter(reason))),
             }
         }
+
         if !unheard.is_empty() {
             self.runner.end_unheard(&unheard).await;
             self.runner.sent(unheard.iter().map(|envelope| envelope.id));
@@ -313,7 +320,7 @@ impl Lane {
         if !self.handling.effort.is_zero() && !events.is_empty() {
             tokio::time::sleep(self.handling.effort).await;
         }
-        (events, UnsettledDeliveries { handled, ends })
+        (events, UnsettledDeliveries { handled, verdicts })
     }
 
     /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
@@ -339,13 +346,13 @@ impl Lane {
         }
     }
 
-    /// Sends the steps' outbox rows, and settles their deliveries together with `ends`.
+    /// Sends the steps' outbox rows, and settles their deliveries together with `verdicts`.
     pub(crate) async fn end(
         &self,
         steps: impl IntoIterator<Item = (Delivery, StepResult)>,
-        ends: Vec<(Delivery, Verdict)>,
+        verdicts: Vec<(Delivery, Verdict)>,
     ) {
-        let (rows, verdicts) = rows_and_verdicts(steps, ends);
+        let (rows, verdicts) = rows_and_verdicts(steps, verdicts);
         self.relay.send(rows).await;
         self.acknowledge(verdicts).await;
     }
@@ -356,11 +363,13 @@ impl Lane {
         if ids.is_empty() {
             return;
         }
+
         let store = self.runner.store();
         if let Err(error) = store.record_in_flight(&self.world.name, host, &ids).await {
             tracing::warn!(%error, "the bus keeps these messages until they are done");
             return;
         }
+
         self.runner.sent(ids);
         let done = deliveries.iter().map(|d| (d.clone(), Verdict::Ack));
         if let Err(error) = self.settler.settle(done.collect()).await {
@@ -381,29 +390,26 @@ impl Lane {
         if !envelopes.any(is_unknown) {
             return world;
         }
+
         self.runner.know_newcomers(&world.name).await;
         now().unwrap_or(world)
     }
 
-    /// Tells the bus what became of each delivery.
-    async fn acknowledge(&self, ends: Vec<(Delivery, Verdict)>) {
-        let inboxes = ends.iter().map(|(delivery, _)| delivery.inbox.as_str());
+    /// Reports the verdict on each delivery to the bus.
+    async fn acknowledge(&self, verdicts: Vec<(Delivery, Verdict)>) {
+        let inboxes = verdicts.iter().map(|(delivery, _)| delivery.inbox.as_str());
         self.runner.traffic.settled(inboxes);
-        for (delivery, verdict) in &ends {
+        for (delivery, verdict) in &verdicts {
             if let Verdict::DeadLetter(reason) = verdict {
-                metrics::counter!(metric::DEAD_LETTERS).increment(1);
-                let envelope = delivery.content.as_ref().ok();
-                let trace_id = envelope.map(|envelope| envelope.trace_id().simple().to_string());
-                let conversation = envelope.map(|envelope| envelope.conversation.to_string());
-                tracing::warn!(inbox = %delivery.inbox, conversation, trace_id, %reason,
-                    "put aside as a dead letter");
+                report_dead_letter(delivery, reason);
             }
         }
+
         let in_flight = match self.handling.ack {
-            AckMode::OnReceipt(_) => ids(ends.iter().map(|(delivery, _)| delivery)),
+            AckMode::OnReceipt(_) => ids(verdicts.iter().map(|(delivery, _)| delivery)),
             AckMode::AfterCommit => Vec::new(),
         };
-        if let Err(error) = self.settler.settle(ends).await {
+        if let Err(error) = self.settler.settle(verdicts).await {
             tracing::warn!(%error, "some deliveries could not be settled and will be redelivered");
         }
         if !in_flight.is_empty()
@@ -414,17 +420,17 @@ impl Lane {
     }
 }
 
-/// The deliveries of a batch, while its events take the step.
+/// The deliveries of a batch whose events are going through the step.
 struct UnsettledDeliveries {
     /// One for each event.
     handled: Vec<Delivery>,
-    /// Those that were turned away.
-    ends: Vec<(Delivery, Verdict)>,
+    /// The deliveries that were rejected before the step, with their verdicts.
+    verdicts: Vec<(Delivery, Verdict)>,
 }
 
 impl UnsettledDeliveries {
-    /// What is to be sent and acknowledged. Slow steps go on their own way, with their deliveries.
-    fn after(
+    /// Returns the rows to send and the verdicts to report. Slow steps are handed to `slow`, with their deliveries.
+    fn finish(
         self,
         results: Vec<BatchItem>,
         slow: &SlowPath,
@@ -436,14 +442,14 @@ impl UnsettledDeliveries {
                 BatchItem::Slow(deferred) => slow.start(delivery, deferred),
             }
         }
-        rows_and_verdicts(steps, self.ends)
+        rows_and_verdicts(steps, self.verdicts)
     }
 }
 
-/// The rows that these steps send, and their deliveries' verdicts added to `ends`.
+/// Returns the rows that `steps` send, and `verdicts` extended by the verdicts on their deliveries.
 fn rows_and_verdicts(
     steps: impl IntoIterator<Item = (Delivery, StepResult)>,
-    mut ends: Vec<(Delivery, Verdict)>,
+    mut verdicts: Vec<(Delivery, Verdict)>,
 ) -> (Vec<OutboxRow>, Vec<(Delivery, Verdict)>) {
     let mut rows = Vec::new();
     for (delivery, step) in steps {
@@ -455,9 +461,18 @@ fn rows_and_verdicts(
             StepResult::Nothing | StepResult::Parked | StepResult::Waits(_) => Verdict::Ack,
             StepResult::Refused(reason) => Verdict::DeadLetter(reason),
         };
-        ends.push((delivery, verdict));
+        verdicts.push((delivery, verdict));
     }
-    (rows, ends)
+    (rows, verdicts)
+}
+
+fn report_dead_letter(delivery: &Delivery, reason: &str) {
+    metrics::counter!(metric::DEAD_LETTERS).increment(1);
+    let envelope = delivery.content.as_ref().ok();
+    let trace_id = envelope.map(|envelope| envelope.trace_id().simple().to_string());
+    let conversation = envelope.map(|envelope| envelope.conversation.to_string());
+    tracing::warn!(inbox = %delivery.inbox, conversation, trace_id, %reason,
+        "put aside as a dead letter");
 }
 
 fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
@@ -466,7 +481,7 @@ fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
 }
 
 /// Whether the event is for a character that was free to leave and has left.
-fn is_for_nobody(world: &World, delivery: &Delivery) -> bool {
+fn recipient_has_left(world: &World, delivery: &Delivery) -> bool {
     delivery.content.as_ref().is_ok_and(|envelope| {
         envelope.world == world.name
             && envelope.arriving().is_none()
@@ -497,6 +512,7 @@ fn event_of(world: &World, delivery: &Delivery) -> Result<Arc<Envelope>, String>
         let found = &delivery.inbox;
         format!("it is for '{who}', whose inbox is '{inbox}', not '{found}'")
     };
+
     if envelope.arriving().is_some() {
         let who = &envelope.recipient;
         let unknown = || format!("there is no place '{who}' in '{}'", world.name);

@@ -28,7 +28,7 @@ pub(crate) struct SlowPath<Queue = mpsc::Sender<(Delivery, PreparedStep)>> {
     give_up: CancellationToken,
 }
 
-/// A weak handle to the path, held by the writer so that it does not keep itself alive.
+/// A weak handle to the slow path. The writer holds this one, because a strong handle would keep its own queue open.
 pub(crate) type WeakSlowPath = SlowPath<mpsc::WeakSender<(Delivery, PreparedStep)>>;
 
 impl<Queue> SlowPath<Queue> {
@@ -73,6 +73,7 @@ impl SlowPath {
         let spoken = self.spoken.clone();
         let speaking = self.speaking.clone();
         let give_up = self.give_up.clone();
+
         self.tasks.spawn(async move {
             let speak = async {
                 let _permit = speaking.acquire_owned().await.expect("never closed");
