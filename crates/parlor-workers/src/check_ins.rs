@@ -1,4 +1,5 @@
-//! Has characters write first, when a person allows it and it is due: in their latest talk, a chat or a room.
+//! Check-ins: a character writes to a person unprompted, if the person allows it and a check-in is due. The line goes
+//! into their latest talk, which may be a chat or a room.
 //!
 //! The turn is on disk before the check-in is rescheduled, and its line's id is derived from the due time. So there
 //! is exactly one line, even if a process is killed in between or several poll at once.
@@ -28,7 +29,7 @@ const AT_ONCE: u32 = 200;
 const SESSIONS_MAX: u32 = 50;
 /// After this many unanswered lines, the character waits for the person.
 const UNANSWERED_MAX: u32 = 4;
-/// Among how many of a room's latest lines those are looked for, since others speak there too.
+/// How many of a room's latest lines are searched for unanswered ones. Others speak there too.
 const ROOM_LINES_MAX: u32 = 200;
 
 pub struct CheckInWatch {
@@ -84,7 +85,7 @@ impl CheckInWatch {
         Ok(())
     }
 
-    /// Gives the character the task. Returns false if the character should not write.
+    /// Asks the character to write. Returns false if the character should not write.
     async fn ask(&self, world: &World, due: &KeptCheckIn) -> PortResult<bool> {
         let store = self.store();
         let of = &due.of;
@@ -93,6 +94,7 @@ impl CheckInWatch {
         let (Some(me), Some(account)) = (me, store.account(AccountId(of.owner)).await?) else {
             return Ok(false);
         };
+
         let cause = format!("check-in/{}/{}/{}", of.world, of.character, due.due_at);
         let line = MessageId::derive(of.owner, &cause);
         let talk = match latest_talk(store, of).await? {
@@ -105,6 +107,7 @@ impl CheckInWatch {
         if talk.unanswered(store).await? >= UNANSWERED_MAX as usize {
             return Ok(false);
         }
+
         let reason = &due.allowed.reason;
         match talk {
             SharedTalk::Chat(session) => {
@@ -128,6 +131,7 @@ async fn latest_talk(store: &dyn Store, of: &Acquaintance) -> PortResult<Option<
     };
     let chats = store.sessions(&filter, None, SESSIONS_MAX).await?.items;
     let chats = chats.into_iter().map(Box::new).map(SharedTalk::Chat);
+
     let rooms = store.rooms_of(of.owner, ROOMS_LISTED_MAX).await?;
     let rooms = rooms.into_iter().filter(|room| room.world == of.world);
     let rooms = rooms.filter_map(|room| {
@@ -138,10 +142,11 @@ async fn latest_talk(store: &dyn Store, of: &Acquaintance) -> PortResult<Option<
             person,
         })
     });
+
     Ok(chats.chain(rooms).max_by_key(SharedTalk::rank))
 }
 
-/// The greatest is chosen.
+/// Orders talks by preference: a check-in goes to the talk with the highest rank.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct TalkRank {
     is_person_in: bool,
@@ -165,7 +170,7 @@ impl SharedTalk {
         }
     }
 
-    /// How many lines the character has said to the person since their latest.
+    /// Counts the lines that the character has said to the person since the person's latest line.
     async fn unanswered(&self, store: &dyn Store) -> PortResult<usize> {
         match self {
             Self::Chat(session) => {

@@ -66,8 +66,8 @@ impl WorldDirector {
         self.relay.write_and_send(sends, commit).await
     }
 
-    /// The move with this id, if the same request was made before.
-    async fn made_before(
+    /// Finds the move with this id, which exists if the same request was made before.
+    async fn earlier_move(
         &self,
         world: &World,
         group: &TravelParty,
@@ -79,6 +79,7 @@ impl WorldDirector {
         let store = self.runner.store();
         let world = &world.name;
         let who = &first.slug;
+
         let latest = store.where_is(world, who).await?;
         let before = latest.map_or(0, |found| found.moves.saturating_sub(RECENT_MOVES.into()));
         let after = Cursor {
@@ -97,7 +98,7 @@ impl WorldDirector {
 
 /// How many of a character's latest moves are searched to recognise a repeated request.
 const RECENT_MOVES: u32 = 20;
-/// Most characters that can be sent by hand in one message.
+/// Maximum number of characters that can be sent by hand in one message.
 const BY_HAND_MAX: usize = 20;
 
 /// The characters to send, and their destination.
@@ -119,10 +120,11 @@ impl TravelParty {
                 return Err(DirectorError::Refused(reason));
             }
         }
+
         let unknown = || DirectorError::UnknownPlace {
             name: request.to.chars().take(80).collect(),
             world: world.name.clone(),
-            places: some_of(world.places.iter().map(|place| &place.slug)),
+            places: list_choices(world.places.iter().map(|place| &place.slug)),
         };
         let to = world.find_place(&request.to).cloned().ok_or_else(unknown)?;
         if go.is_empty() {
@@ -133,32 +135,14 @@ impl TravelParty {
     }
 
     /// Builds the move, provided that all are at the same place and it is not the destination.
-    fn made(
+    fn build_move(
         &self,
         world: &World,
         whereabouts: &[Whereabouts],
         (id, run): (EventId, RunId),
         now: DateTime<Utc>,
     ) -> Result<NewMove, DirectorError> {
-        let first = whereabouts.first().map(|found| &found.place);
-        for (character, found) in self.go.iter().zip(whereabouts).rev() {
-            let name = &character.name;
-            let place = world.place(&found.place);
-            let place = place.map_or(found.place.as_str(), |place| &place.name);
-            let refusal = if found.state == MoveState::Sent {
-                format!("{name} is on the way to {place}: wait until they arrive")
-            } else if Some(&found.place) != first {
-                format!("{name} is elsewhere, at {place}: send them separately")
-            } else if found.place == self.to.slug {
-                format!("{name} is at {place} already")
-            } else {
-                continue;
-            };
-            return Err(DirectorError::NotTogether(refusal));
-        }
-        let from = first.and_then(|slug| world.place(slug)).ok_or_else(|| {
-            DirectorError::NotTogether("their place is not in the world any more".to_owned())
-        })?;
+        let from = self.common_place(world, whereabouts)?;
         let departure = Departure {
             go: self.go.clone(),
             to: self.to.clone(),
@@ -169,6 +153,7 @@ impl TravelParty {
             travel::traveller(world, character, found.tired, &self.to.slug)
         });
         let travellers: Vec<_> = travellers.collect();
+
         Ok(NewMove {
             room: self.to.capacity,
             made: Move {
@@ -193,6 +178,35 @@ impl TravelParty {
             travellers,
         })
     }
+
+    /// Returns the place at which all members are. Fails if one of them is travelling, is elsewhere, or is already at
+    /// the destination.
+    fn common_place<'w>(
+        &self,
+        world: &'w World,
+        whereabouts: &[Whereabouts],
+    ) -> Result<&'w Arc<Place>, DirectorError> {
+        let first = whereabouts.first().map(|found| &found.place);
+        for (character, found) in self.go.iter().zip(whereabouts).rev() {
+            let name = &character.name;
+            let place = world.place(&found.place);
+            let place = place.map_or(found.place.as_str(), |place| &place.name);
+            let refusal = if found.state == MoveState::Sent {
+                format!("{name} is on the way to {place}: wait until they arrive")
+            } else if Some(&found.place) != first {
+                format!("{name} is elsewhere, at {place}: send them separately")
+            } else if found.place == self.to.slug {
+                format!("{name} is at {place} already")
+            } else {
+                continue;
+            };
+            return Err(DirectorError::NotTogether(refusal));
+        }
+
+        first.and_then(|slug| world.place(slug)).ok_or_else(|| {
+            DirectorError::NotTogether("their place is not in the world any more".to_owned())
+        })
+    }
 }
 
 fn travels(engine: &Engine) -> Result<&Travel, DirectorError> {
@@ -209,13 +223,13 @@ fn character(world: &World, name: &str) -> Result<Arc<Character>, DirectorError>
     let unknown = || DirectorError::UnknownCharacter {
         name: name.chars().take(80).collect(),
         world: world.name.clone(),
-        cast: some_of(world.public_cast().map(|character| &character.slug)),
+        cast: list_choices(world.public_cast().map(|character| &character.slug)),
     };
     found.cloned().ok_or_else(unknown)
 }
 
 /// The first few slugs, for an error that lists the choices.
-fn some_of<'a>(slugs: impl IntoIterator<Item = &'a Slug>) -> String {
+fn list_choices<'a>(slugs: impl IntoIterator<Item = &'a Slug>) -> String {
     let first: Vec<_> = slugs.into_iter().take(20).map(Slug::as_str).collect();
     first.join(", ")
 }
@@ -244,11 +258,13 @@ impl Director for WorldDirector {
         let opened = engine
             .open(opening, request.key, self.runner.clock().now())
             .map_err(|error| DirectorError::Refused(error.to_string()))?;
+
         if let Some(account) = request.payer {
-            // Before the commit, which cues the first speaker.
+            // The payer must be stored before the commit, which triggers the first line.
             let store = self.runner.store();
             store.set_payer(opened.conversation.id, account).await?;
         }
+
         let sends = opened.effects.sends.clone();
         let span = RootSpan::begin(&self.runner);
         let conversation = if self.commit(opened.effects).await? {
@@ -261,6 +277,7 @@ impl Director for WorldDirector {
             let stored = self.runner.store().conversation(opened.conversation.id);
             stored.await?.unwrap_or(opened.conversation)
         };
+
         let names = &conversation.participants;
         let name = |i: usize| names.get(i).map(Name::to_string).unwrap_or_default();
         Ok(StartResult {
@@ -325,6 +342,7 @@ impl Director for WorldDirector {
             let reason = "nobody is anywhere yet: begin a run first";
             return Err(DirectorError::NotTogether(reason.to_owned()));
         };
+
         let group = TravelParty::of(world, &request)?;
         let id = EventId::derive(request.key, "by hand");
         let mut whereabouts = Vec::with_capacity(group.go.len());
@@ -335,10 +353,12 @@ impl Director for WorldDirector {
                 DirectorError::NotTogether(format!("{name} is not in this run: begin a new one"))
             })?);
         }
-        let made = match group.made(world, &whereabouts, (id, run.id), self.runner.clock().now()) {
+        let now = self.runner.clock().now();
+        let made = match group.build_move(world, &whereabouts, (id, run.id), now) {
             Ok(made) => made,
-            Err(refusal) => return self.made_before(world, &group, id).await?.ok_or(refusal),
+            Err(refusal) => return self.earlier_move(world, &group, id).await?.ok_or(refusal),
         };
+
         let row = travel::row(&made.made, self.runner.pace_now(engine).await?);
         let mut effects = Effects::none(id);
         effects.guard = Guard::Travel {
@@ -350,14 +370,16 @@ impl Director for WorldDirector {
         effects.sends = vec![row.clone()];
         let result = made.made.clone();
         effects.moves = vec![made];
+
         let span = RootSpan::begin(&self.runner);
         if !self.commit(effects).await? {
             let refusal = DirectorError::NotTogether(format!(
                 "one of them has just left, or there is no room for them at {}: look who is where and try again",
                 result.to.name
             ));
-            return self.made_before(world, &group, id).await?.ok_or(refusal);
+            return self.earlier_move(world, &group, id).await?.ok_or(refusal);
         }
+
         metrics::counter!(metric::MOVES, "by" => MovedBy::Hand.word()).increment(1);
         span.started("start journey", &world.name, result.group.0, &[row]);
         Ok(result)

@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 /// Messages per batch, few enough that a concurrent writer waits a few milliseconds at most.
 const BATCH_MAX: u32 = 64;
 /// The polling interval when idle.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_EVERY: Duration = Duration::from_millis(500);
 /// While others are committing, the pause is this multiple of the last batch's duration: indexing gets 3 % of the
 /// time.
 const BUSY_PAUSE: u32 = 32;
@@ -29,7 +29,7 @@ pub async fn run(store: Arc<dyn Store>, clock: Arc<dyn Clock>, cancel: Cancellat
     let mut latest = Cursor::START;
     loop {
         let started = Instant::now();
-        let pause = match look(&*store, &*clock).await {
+        let pause = match index_batch(&*store, &*clock).await {
             Ok((indexed, change)) => {
                 backoff = Backoff::new(uuid::Uuid::nil());
                 let is_busy = std::mem::replace(&mut latest, change) != change;
@@ -49,7 +49,7 @@ pub async fn run(store: Arc<dyn Store>, clock: Arc<dyn Clock>, cancel: Cancellat
 
 /// Indexes a batch and reports the remaining lag. Returns the number of messages indexed and the latest change,
 /// which shows whether others are committing.
-async fn look(store: &dyn Store, clock: &dyn Clock) -> PortResult<(u32, Cursor)> {
+async fn index_batch(store: &dyn Store, clock: &dyn Clock) -> PortResult<(u32, Cursor)> {
     let indexed = store.index_words(BATCH_MAX).await?;
     metrics::counter!(metric::WORDS_INDEXED).increment(u64::from(indexed));
     let since = store.unindexed_since().await?;
@@ -61,7 +61,7 @@ async fn look(store: &dyn Store, clock: &dyn Clock) -> PortResult<(u32, Cursor)>
 /// How long to wait after a batch, given its size and duration.
 fn pause(indexed: u32, took: Duration, is_busy: bool) -> Duration {
     if indexed < BATCH_MAX {
-        LOOK_EVERY
+        POLL_EVERY
     } else if is_busy {
         (took * BUSY_PAUSE).min(PAUSE_MAX)
     } else {
@@ -75,9 +75,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_rests_when_all_is_done_hurries_when_alone_and_is_modest_when_not() {
+    fn the_pause_depends_on_the_backlog_and_on_other_writers() {
         let took = Duration::from_millis(4);
-        assert_eq!(pause(BATCH_MAX - 1, took, false), LOOK_EVERY);
+        assert_eq!(pause(BATCH_MAX - 1, took, false), POLL_EVERY);
         assert_eq!(pause(BATCH_MAX, took, false), took);
         assert_eq!(pause(BATCH_MAX, took, true), Duration::from_millis(128));
         assert_eq!(pause(BATCH_MAX, PAUSE_MAX, true), PAUSE_MAX);

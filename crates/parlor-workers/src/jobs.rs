@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// How often a quiet world is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_EVERY: Duration = Duration::from_millis(500);
 
 pub struct JobsRole {
     pub world: Slug,
@@ -30,11 +30,11 @@ impl JobsRole {
     pub async fn run(self, cancel: CancellationToken) {
         let mut backoff = Backoff::new((self.keys)());
         loop {
-            let pause = match self.look().await {
+            let pause = match self.ensure_activity().await {
                 Ok(()) if !self.always => return,
                 Ok(()) => {
                     backoff = Backoff::new((self.keys)());
-                    LOOK_EVERY
+                    POLL_EVERY
                 }
                 Err(error) => {
                     tracing::warn!(world = %self.world, %error, "no conversation started");
@@ -50,7 +50,7 @@ impl JobsRole {
 
     /// Opens a conversation if none is going on; in a world whose characters travel, begins a run if
     /// there has been none.
-    async fn look(&self) -> Result<(), DirectorError> {
+    async fn ensure_activity(&self) -> Result<(), DirectorError> {
         let world = &self.world;
         if self.travels {
             if self.store.run(world).await?.is_none() {
@@ -59,6 +59,7 @@ impl JobsRole {
             }
             return Ok(());
         }
+
         let going_on = ConversationFilter {
             world: Some(world.clone()),
             status: Some(ConversationStatus::Active),

@@ -1,12 +1,12 @@
 //! The lease: how one process shows the others that it is alive, and when they may conclude that it is not.
 //!
-//! A holder writes into the store until when it is to be taken for alive, and renews that (`HeldLease`). A lease also
-//! runs out when the store is away, or when the one who looks at it was frozen, so nobody compares it with the time of
-//! day. They compare it with `StoreContact::expired_before`, which stands still while this process is out of touch
-//! with the store, and afterwards for as long as the others need to renew.
+//! A holder stores the time at which its lease expires, and renews it regularly (`HeldLease`). A lease also expires
+//! while the store is unavailable, or while the process that checks it is frozen. An expiry time is therefore never
+//! compared with the current time, but with `StoreContact::expired_before`. That time stands still while this process
+//! can't reach the store, and afterwards for as long as the others need to renew their leases.
 //!
-//! A holder can still be taken for dead, if it alone was frozen or cut off. Its next renewal tells it so
-//! (`LeaseRenewal::has_lapsed`), and it makes up for what happened meanwhile.
+//! A holder can still be presumed dead if it was the only one frozen or cut off. Its next renewal reports this
+//! (`LeaseRenewal::has_lapsed`), and the holder then repairs what happened in the meantime.
 
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
@@ -19,9 +19,9 @@ use tokio::time::{Instant, sleep_until};
 
 /// How long a process may need to notice that the store is back, and to connect to it again.
 const RECONNECTING: Duration = Duration::from_secs(15);
-/// A process reaches the store once a second, so a silence of up to this length is no outage.
+/// A process contacts the store once a second, so a gap of up to this length is not an outage.
 const SILENCE_USUAL: Duration = Duration::from_millis(2_500);
-/// Most outages remembered; beyond that the two oldest count as one.
+/// Maximum number of outages remembered; beyond that, the two oldest are merged.
 const OUTAGES_MAX: usize = 32;
 /// A renewal that failed is tried again this soon.
 const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -31,34 +31,34 @@ const RENEW_AGAIN_AFTER: Duration = Duration::from_secs(1);
 pub struct LeaseTerm {
     pub(crate) length: Duration,
     pub(crate) renew_every: Duration,
-    /// True if its expiry destroys something. A process that has just started then waits before it judges, since the
-    /// store may have been away until a moment ago.
+    /// True if something is destroyed when the lease expires. A process that has just started waits before it treats
+    /// such a lease as expired, because the store may have been unavailable until a moment ago.
     is_destructive: bool,
 }
 
 impl LeaseTerm {
-    /// Of a process, for all its connections to rooms.
+    /// Held by a process for all its connections to rooms.
     pub(crate) const ROOM_HOST: Self = Self::of_seconds(25).renewed_every(Duration::from_secs(5));
-    /// Of a chat session that somebody is connected to.
+    /// Held for a chat session while somebody is connected to it.
     pub(crate) const SESSION: Self = Self::of_seconds(45)
         .renewed_every(Duration::from_secs(15))
         .destructive();
-    /// Of a process that serves a place; its heartbeat renews it.
+    /// Held by a process that serves a place, and renewed by its heartbeat.
     pub(crate) const PLACE: Self =
         Self::of_seconds(LATE_AFTER.num_seconds().unsigned_abs()).renewed_every(BEAT_EVERY);
-    /// Of the process that begins a world's scheduled runs.
+    /// Held by the process that begins a world's scheduled runs.
     pub(crate) const RUN_LEADER: Self = Self::of_seconds(15).renewed_every(Duration::from_secs(1));
-    /// Of the process that embeds a world's old lines.
+    /// Held by the process that embeds a world's old lines.
     pub(crate) const EMBEDDING: Self = Self::of_seconds(15);
-    /// Of a worker, for a part of a run that models write.
+    /// Held by a worker for a part of a run that language models write.
     pub(crate) const RUN_PART_WITH_MODELS: Self = Self::of_seconds(1_800);
 
-    /// Of a worker, for the part of a run that it has claimed.
+    /// Held by a worker for the part of a run that it has claimed.
     pub(crate) const fn of_run_part(seconds: u32) -> Self {
         Self::of_seconds(seconds as u64)
     }
 
-    /// Of a host of bots, as long as their world says.
+    /// Held by a host of bots. Their world sets the length.
     pub(crate) const fn of_bots(seconds: u32) -> Self {
         Self::of_seconds(seconds as u64).destructive()
     }
@@ -132,6 +132,7 @@ impl StoreContact {
         if !outage.is_longer_than(SILENCE_USUAL) {
             return;
         }
+
         history.outages.push_back(outage);
         if history.outages.len() > OUTAGES_MAX
             && let Some(oldest) = history.outages.pop_front()
@@ -140,13 +141,14 @@ impl StoreContact {
         }
     }
 
-    /// The holder of a lease that ended before the time returned is dead. That is `now`, except during and soon after
-    /// an outage: then it is the time at which the outage began.
+    /// Returns the cutoff for expiry: the holder of a lease that ended before this time is presumed dead. The cutoff
+    /// is `now`, except during and soon after an outage, when it is the time at which the outage began.
     pub(crate) fn expired_before(&self, term: LeaseTerm, now: DateTime<Utc>) -> DateTime<Utc> {
         let history = self.0.lock();
         // A holder that renews on time has more than half of its lease left at any moment.
         let harmless = SILENCE_USUAL.max(term.length / 2);
         let grace = RECONNECTING.max(term.length);
+
         let current = history.reached_at.map(|from| StoreOutage { from, to: now });
         let mut before = now;
         for outage in current.iter().chain(history.outages.iter().rev()) {
@@ -154,6 +156,7 @@ impl StoreContact {
                 before = before.min(outage.from);
             }
         }
+
         let is_new = |joined_at| before < joined_at + RECONNECTING;
         if term.is_destructive && history.joined_at.is_some_and(is_new) {
             return DateTime::UNIX_EPOCH;
@@ -162,7 +165,7 @@ impl StoreContact {
     }
 }
 
-/// A lease as its holder knows it.
+/// The holder's side of a lease.
 #[derive(Debug)]
 pub(crate) struct HeldLease {
     term: LeaseTerm,
@@ -170,11 +173,11 @@ pub(crate) struct HeldLease {
     renewed_at: Mutex<Option<DateTime<Utc>>>,
 }
 
-/// What a holder is to write into the store.
+/// A renewal for the holder to write to the store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct LeaseRenewal {
     pub(crate) until: DateTime<Utc>,
-    /// True if the lease has run out since the last renewal, so that others may have taken the holder for dead.
+    /// True if the lease has expired since the last renewal, so that others may have presumed the holder dead.
     pub(crate) has_lapsed: bool,
 }
 
@@ -203,8 +206,8 @@ impl HeldLease {
         *self.renewed_at.lock() = is_held.then_some(began);
     }
 
-    /// Renews it in time, until the future is dropped. `write` stores a renewal, and returns whether the holder has
-    /// anything under the lease.
+    /// Keeps renewing the lease until the future is dropped. `write` stores a renewal, and returns whether the holder
+    /// has anything under the lease.
     pub(crate) async fn keep<F>(&self, clock: &dyn Clock, mut write: impl FnMut(LeaseRenewal) -> F)
     where
         F: Future<Output = PortResult<bool>>,
@@ -218,6 +221,7 @@ impl HeldLease {
                 has_lapsed: self.has_lapsed(now),
             };
             let written = write(renewal).await;
+
             let mut pause = self.term.renew_every;
             match &written {
                 Ok(is_held) => self.note_renewal(now, *is_held),

@@ -1,8 +1,7 @@
 //! The parts of a server that do the work. A [`worker`] consumes an inbox and runs its events through the [`step`];
 //! the [`relay`] sends what the step commits. The [`jobs`] role keeps a world going, the [`director`] carries out
-//! people's requests, and [`presence`] tells other processes that this one is alive; when they may conclude that it
-//! is not is the matter of the [`lease`]. Each feature has a module: [`chat`], [`companions`], [`travel`],
-//! [`bots`], [`replay`].
+//! people's requests, and [`presence`] tells other processes that this one is alive. The [`lease`] determines when
+//! they may presume it dead. Each feature has a module: [`chat`], [`companions`], [`travel`], [`bots`], [`replay`].
 //!
 //! A role owns its loop and ends when its token is cancelled; its handle, if it has one, is cheap to clone.
 

@@ -49,6 +49,7 @@ pub async fn play(
     let unknown = || PlayError::UnknownWorld(world.clone());
     let runtime = runner.runtime(world).ok_or_else(unknown)?;
     let opened = runtime.engine.open(opening, key, runner.clock().now())?;
+
     let mut queue = DueQueue::default();
     let steps = std::slice::from_ref(&opened.effects);
     if runner.store().commit(steps).await? == [CommitOutcome::Applied] {
@@ -73,6 +74,7 @@ pub async fn play_travel(
     let Some(own) = engine.travel() else {
         return Ok(());
     };
+
     let short = Travel {
         max_moves: Some(own.max_moves.unwrap_or(moves_max).min(moves_max)),
         ..own.clone()
@@ -87,6 +89,7 @@ pub async fn play_travel(
         now,
         engine.pace(),
     );
+
     let mut queue = DueQueue::default();
     queue.extend(run.sends.clone());
     runner.store().begin_travel(run).await?;

@@ -21,7 +21,8 @@ struct FactsCopy {
 }
 
 impl PostedFacts {
-    /// Answers that come together share one read. While the store is away, characters go by what they knew.
+    /// Returns the posted facts of a world. Concurrent callers share one read from the store. While the store is
+    /// unavailable, the previous copy is returned.
     pub(crate) async fn of(&self, world: &World, store: &dyn Store) -> Arc<FactBook> {
         let wanted_at = Instant::now();
         let copy = self.0.lock().entry(world.name.clone()).or_default().clone();
@@ -35,7 +36,7 @@ impl PostedFacts {
                 .fact_changes(&world.name, copy.revision, u32::MAX)
                 .await
             {
-                Ok(changes) => copy.follow(world, changes),
+                Ok(changes) => copy.apply(world, changes),
                 Err(error) => {
                     tracing::debug!(%error, world.name = %world.name, "new facts can't be read yet")
                 }
@@ -47,7 +48,7 @@ impl PostedFacts {
 }
 
 impl FactsCopy {
-    fn follow(&mut self, world: &World, changes: Vec<FactChange>) {
+    fn apply(&mut self, world: &World, changes: Vec<FactChange>) {
         let Some(last) = changes.last() else {
             return;
         };

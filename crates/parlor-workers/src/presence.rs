@@ -1,5 +1,5 @@
-//! Announces this process to the others: once a second it reports what it is and its traffic. The
-//! heartbeat is also how the process knows that it is in touch with the store ([`crate::lease`]).
+//! Announces this process to the others: once a second it reports its role and its traffic. The heartbeat also tells
+//! the process that it can reach the store ([`crate::lease`]).
 
 use crate::step::StepRunner;
 use parlor_model::World;

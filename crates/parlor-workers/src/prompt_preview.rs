@@ -13,8 +13,8 @@ use parlor_ports::PortError;
 use parlor_ports::store::{MessageCursor, SceneRequest, Store};
 use std::sync::Arc;
 
-/// Most messages searched for a line; asides come between the lines.
-const LOOKED_THROUGH: u32 = 500;
+/// Maximum number of messages searched for a line. There may be asides between two lines.
+const SEARCHED_MAX: u32 = 500;
 
 /// Selects a line of a conversation.
 #[derive(Debug, Clone)]
@@ -69,12 +69,14 @@ pub async fn rehearse(
         let world = conversation.world.to_string();
         return Err(PreviewError::OtherWorld(id, world));
     }
+
     let said = conversation.lines();
     let next = said + u32::from(conversation.is_active());
     let order = wanted.line.unwrap_or(next);
     if order == 0 || order > next {
         return Err(PreviewError::NoSuchLine { said, next });
     }
+
     let heard = line_before(store, id, order).await?;
     let event = event_of(engine, &conversation, heard, wanted.speaker)?;
     let scene = scene(engine, store, event, order).await?;
@@ -99,7 +101,7 @@ async fn line_before(
         2 => MessageCursor::Start,
         _ => MessageCursor::Order(order - 2),
     };
-    let page = store.messages(conversation, after, LOOKED_THROUGH).await?;
+    let page = store.messages(conversation, after, SEARCHED_MAX).await?;
     let is_it = |m: &Message| m.kind == MessageKind::Line && m.order == order - 1;
     Ok(page.items.into_iter().find(is_it))
 }
@@ -142,6 +144,7 @@ async fn scene(
     let unknown = || PreviewError::NotInCast(event.recipient.to_string());
     let me = world.character(&event.recipient);
     let me = me.cloned().ok_or_else(unknown)?;
+
     let message = event.body.message().map(|message| message.id);
     let request = SceneRequest {
         conversation: event.conversation,
@@ -153,6 +156,7 @@ async fn scene(
     let record = store.scenes(&[request]).await?.into_iter().next().flatten();
     let mut record = record.ok_or(PreviewError::UnknownConversation(event.conversation))?;
     record.recalled.retain(|line| world.may_remember(&me, line));
+
     let is_first = message.is_none();
     let conversation = Conversation {
         exchanges: record.conversation.carried + order - 1,

@@ -26,12 +26,12 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-/// Most rows held in memory until they are due; beyond that, committing blocks. A conversation has one row in
-/// flight, so this is how many paced conversations one process can carry.
+/// Maximum number of rows held in memory until they are due; beyond that, committing blocks. A conversation has one
+/// row in flight, so this is how many paced conversations one process can carry.
 const WAITING_MAX: usize = 1_000_000;
 /// Rows sent in one go.
 const BATCH_MAX: usize = 512;
-/// Most batches queued for the relay; further senders of delayed rows block.
+/// Maximum number of batches queued for the relay; further senders of delayed rows block.
 const BATCHES_MAX: usize = 64;
 /// How long a process may hold a due row before it is presumed dead. Sending a row twice is harmless, so this only
 /// has to be longer than a busy process usually takes.
@@ -44,7 +44,7 @@ const SEARCH_EVERY: Duration = Duration::from_secs(1);
 const SEARCH_EVERY_WHERE_ROWS_STAY: Duration = Duration::from_secs(10);
 /// A new process immediately takes over its predecessor's rows, and those that fall due within this time.
 const TAKEOVER: Duration = Duration::from_secs(5);
-/// How long the answer to a line is left to the process that took the line, before another one sweeps it up.
+/// How long the process that received a line has to answer it, before another process may take it from the outbox.
 const LOCAL_ANSWER_MAX: Duration = Duration::from_secs(60);
 /// How often sent rows are cleared when no commit clears them.
 const TIDY_EVERY: Duration = Duration::from_millis(50);
@@ -107,6 +107,7 @@ impl Relay {
         sweep.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut tidy = tokio::time::interval(TIDY_EVERY);
         tidy.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+
         loop {
             let wait = self.until_due(&waiting);
             tokio::select! {
@@ -164,6 +165,7 @@ impl Relay {
             self.searched = DateTime::UNIX_EPOCH;
             self.swept = worlds;
         }
+
         let abandoned = self.search_is_due(now).then(|| self.abandoned(now));
         let store = runner.store();
         let limit = BATCH_MAX as u32;
@@ -180,7 +182,7 @@ impl Relay {
                     }
                 }
                 Err(error) => {
-                    // Where nobody is speaking, only this shows that the store is failing.
+                    // In an idle world, this is the only sign that the store is failing.
                     metrics::counter!(metric::RETRIES, "kind" => "outbox").increment(1);
                     tracing::warn!(%error, "the outbox can't be read, trying again");
                     return;
@@ -197,6 +199,7 @@ impl Relay {
         } else {
             SEARCH_EVERY
         };
+
         let since = (now - self.searched).to_std();
         let due = since.is_ok_and(|since| since >= pause);
         if due {
@@ -230,8 +233,8 @@ impl RelayHandle {
         &self.shared.local
     }
 
-    /// The row as it is to be written. A model may take longer than [`IN_FLIGHT_MAX`], and must not be asked by a
-    /// second process meanwhile.
+    /// Postpones the row of a local event, if another process sweeps the outbox. A model may take longer than
+    /// [`IN_FLIGHT_MAX`] to answer, and that process must not ask it again in the meantime.
     pub(crate) fn reserved(&self, mut row: OutboxRow) -> OutboxRow {
         if !self.shared.sweeps && self.local().is_local(&row.envelope) {
             row.due_at += LOCAL_ANSWER_MAX;
@@ -295,6 +298,7 @@ impl RelayState {
         let mut batch = outgoing(rows);
         let mut results = self.deliver(&batch).await;
         self.deliver_renamed(&mut batch, &mut results).await;
+
         let durable = self.bus.capabilities().durable;
         let mut sent = Vec::with_capacity(batch.len());
         for (outgoing, result) in batch.iter().zip(results) {
@@ -302,10 +306,12 @@ impl RelayState {
                 Ok(()) if durable => sent.push(outgoing.envelope.id),
                 Ok(()) => {}
                 // The recipient has left, and their inbox is gone.
-                Err(error) if !error.is_retryable() && self.is_for_nobody(&outgoing.envelope) => {
+                Err(error)
+                    if !error.is_retryable() && self.recipient_has_left(&outgoing.envelope) =>
+                {
                     sent.push(outgoing.envelope.id);
                 }
-                // A bot is in the cast a moment before its inbox exists, and a moment after it was deleted.
+                // A bot joins the cast shortly before its inbox is created, and leaves shortly after it is deleted.
                 Err(error) if !error.is_retryable() && self.is_for_bot(&outgoing.envelope) => {
                     tracing::debug!(inbox = %outgoing.inbox, %error, "not sent yet; it waits in the outbox");
                 }
@@ -350,6 +356,7 @@ impl RelayState {
         let started = Instant::now();
         let results = self.bus.publish(batch).await;
         let took = started.elapsed();
+
         let first = batch.first().map(|first| first.envelope.trace_id());
         exemplar::of(first, || {
             metrics::histogram!(metric::PUBLISH_SECONDS).record(took);
@@ -357,6 +364,7 @@ impl RelayState {
         if let Some((tracer, began)) = began {
             self.record_send_spans(tracer, batch, &results, began, took);
         }
+
         let accepted = batch.iter().zip(&results).filter(|(_, sent)| sent.is_ok());
         let inboxes = accepted.map(|(outgoing, _)| outgoing.inbox.as_str());
         self.runner.traffic.published(inboxes);
@@ -379,6 +387,7 @@ impl RelayState {
         if apart.is_empty() {
             return self.send(batch).await;
         }
+
         let is_apart = |at: &usize| apart.iter().any(|(other, _)| other == at);
         let together = (0..batch.len()).filter(|at| !is_apart(at));
         let together: Vec<_> = together.map(|at| batch[at].clone()).collect();
@@ -407,13 +416,14 @@ impl RelayState {
         if !found.is_active() {
             return Ok(());
         }
+
         let topology = world.topology_of_conversations(std::slice::from_ref(&outgoing.inbox));
         let served = &self.runner.served;
         let send = self.send_one(outgoing);
         served.while_declared(&self.bus, &topology, send).await?
     }
 
-    fn is_for_nobody(&self, envelope: &Envelope) -> bool {
+    fn recipient_has_left(&self, envelope: &Envelope) -> bool {
         let world = self.runner.worlds().get(&envelope.world);
         world.is_some_and(|world| world.may_have_left(&envelope.recipient))
     }
@@ -451,6 +461,7 @@ impl RelayState {
             if !tracer.wants(made.trace) {
                 continue;
             }
+
             let sending = began.timestamp_micros().unsigned_abs();
             let id = trace::within_id(trace::made_id(envelope.id), sending);
             let span =

@@ -1,4 +1,4 @@
-//! Watches the store: how it grows, whether its plans still fit, and whether something holds up the live view.
+//! Monitors the store: measures its growth, refreshes its query plans, and warns if something delays the live view.
 
 use chrono::TimeDelta;
 use parlor_model::Clock;
@@ -22,12 +22,12 @@ const DAYS_MAX: f64 = 36_500.0;
 pub struct StoreWatch {
     pub store: Arc<dyn Store>,
     pub clock: Arc<dyn Clock>,
-    /// The room that the operator has given the store.
+    /// The disk space that the operator has given the store.
     pub capacity_bytes: Option<u64>,
 }
 
 impl StoreWatch {
-    /// An outage of the store is logged by those who need it.
+    /// Runs until cancelled. It does not warn of an outage, because the roles that need the store already do.
     pub async fn run(self, cancel: CancellationToken) {
         tokio::select! {
             () = cancel.cancelled() => {}
@@ -58,6 +58,7 @@ impl StoreWatch {
             (new.at - last.at).abs() >= SAMPLE_EVERY || last.capacity_bytes != new.capacity_bytes
         });
         samples.push(new);
+
         let growth = StoreGrowth::of(size, &samples, new.at);
         metrics::gauge!(metric::STORE_BYTES).set(size.bytes as f64);
         metrics::gauge!(metric::STORE_GROWTH).set(growth.bytes_per_day.unwrap_or_default());
@@ -65,6 +66,7 @@ impl StoreWatch {
             metrics::gauge!(metric::STORE_DAYS_LEFT)
                 .set(growth.days_until_full().unwrap_or(DAYS_MAX).min(DAYS_MAX));
         }
+
         if is_due {
             self.store.add_size_sample(new).await?;
         }

@@ -1,9 +1,9 @@
-//! Lets a whole world live for hours of simulated time, as fast as the machine can: its characters open
-//! conversations, answer, gossip, post and read, by the same step and the same rules as on a server. The order
-//! depends on nothing but the seed.
+//! Runs a whole world for hours of simulated time, as fast as the machine allows. Its characters open conversations,
+//! answer, gossip, post and read, with the same step and the same rules as on a server. The order of events depends
+//! only on the seed.
 //!
-//! Talks and feeds do not affect each other, so the feeds live on a task, a store and a clock of their own, and
-//! their changes are merged in by time.
+//! Conversations and feeds do not affect each other, so the feeds have their own task, store and clock, and their
+//! changes are merged in by time.
 
 use crate::bots::feeds::Habits;
 use crate::play::{DueQueue, PlayError, show_changes};
@@ -24,28 +24,28 @@ use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 use uuid::Uuid;
 
-/// The clock moves by half a pace, which is when a remark is due, within these bounds.
+/// The clock advances in ticks of half a pace, which is when an aside is due. These are the bounds of a tick.
 const TICK_MIN: Duration = Duration::from_millis(250);
 const TICK_MAX: Duration = Duration::from_secs(10);
 /// How far the clock of the feeds moves at a time.
 const FEED_TICK: Duration = Duration::from_secs(1);
-/// Events in one step, and so in one look at the log of changes, which keeps only the latest.
+/// Maximum number of events in one batch. The log of changes keeps only the latest, so it is read after each batch.
 const BATCH_MAX: usize = 256;
-/// Tries to find somebody else to talk with.
+/// Maximum number of attempts to pick a partner for a conversation.
 const PICKS_MAX: usize = 16;
 /// How many posts the feeds may run ahead. Few, since each may be a paid call to a language model.
 const POSTS_AHEAD_MAX: usize = 64;
 
 /// A runner with its store, and its clock.
 pub struct SimulatedServer {
-    /// Must have the world.
+    /// The runner must be running the world.
     pub runner: Arc<StepRunner>,
     pub clock: Arc<ManualClock>,
 }
 
 pub struct TimeLapseOptions {
     pub world: Slug,
-    /// How long it lives.
+    /// How much simulated time passes.
     pub span: Duration,
     /// How often a character opens a conversation, and with whom.
     pub rules: Bots,
@@ -95,9 +95,11 @@ pub async fn time_lapse(
     let mut lapse = TimeLapse::new(&talks.runner, options)?;
     lapse.cursor = talks.runner.store().latest_change().await?;
     let tick = (lapse.runtime.engine.pace() / 2).clamp(TICK_MIN, TICK_MAX);
+
     let (posted, mut posts) = mpsc::channel(POSTS_AHEAD_MAX);
-    let feeds = live_on_feeds(feeds, lapse.runtime.clone(), key, end, posted);
+    let feeds = run_feeds(feeds, lapse.runtime.clone(), key, end, posted);
     let feeds = AbortOnDropHandle::new(tokio::spawn(feeds));
+
     let mut next_post = posts.recv().await;
     while clock.now() < end {
         lapse.open_conversations(tick).await?;
@@ -108,16 +110,17 @@ pub async fn time_lapse(
             show(&post);
             next_post = posts.recv().await;
         }
-        // Nothing here has to wait, and the caller may want to stop.
+        // This loop may never have to wait, so it yields to let the caller cancel it.
         tokio::task::consume_budget().await;
     }
+
     let ended = feeds.await;
     ended.map_err(|error| PortError::terminal("the feeds have stopped", error))??;
     Ok(lapse.totals)
 }
 
 /// Lets the bots post and read until `end`, and sends each change with its time.
-async fn live_on_feeds(
+async fn run_feeds(
     SimulatedServer { runner, clock }: SimulatedServer,
     runtime: Arc<WorldRuntime>,
     key: Uuid,
@@ -129,6 +132,7 @@ async fn live_on_feeds(
     let bots: Vec<_> = world.registered().map(|bot| bot.slug.clone()).collect();
     let habits = Habits::new(runner.clone(), world.name.clone(), keys_from(key));
     let mut roll = Dice::new(runtime.engine.seed(), key).roll("time lapse");
+
     let mut cursor = runner.store().latest_change().await?;
     let mut changes = Vec::new();
     while !bots.is_empty() && clock.now() < end {
@@ -145,7 +149,7 @@ async fn live_on_feeds(
     Ok(())
 }
 
-/// A series of keys that follows from one.
+/// Returns a generator of keys that are derived from `key`.
 fn keys_from(key: Uuid) -> Keys {
     let drawn = AtomicU64::new(0);
     Arc::new(move || Uuid::new_v5(&key, &drawn.fetch_add(1, Ordering::Relaxed).to_le_bytes()))
@@ -170,21 +174,22 @@ impl TimeLapse {
         })
     }
 
-    /// Lets those who are free open the conversations that fall within `span`.
+    /// Opens the conversations that characters with spare capacity start within `span`.
     async fn open_conversations(&mut self, span: Duration) -> Result<(), PlayError> {
         let chance = Bots::chance_within(self.rules.opens_per_minute, span);
         let mut steps = Vec::new();
-        for place in self.roll.which(self.cast.len(), chance) {
-            let from = &self.cast[place];
+        for index in self.roll.which(self.cast.len(), chance) {
+            let from = &self.cast[index];
             if self.busy.get(&from.name).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
-            // In a small cast the dice often pick the opener.
+            // In a small cast, the opener often picks itself.
             let pick = || self.rules.pick(&self.cast, &self.busy, &mut self.roll);
             let mut picks = std::iter::from_fn(pick).take(PICKS_MAX);
             let Some(to) = picks.find(|to| to.slug != from.slug) else {
                 continue;
             };
+
             for one in [from, to] {
                 *self.busy.entry(one.name.clone()).or_default() += 1;
             }
@@ -197,6 +202,7 @@ impl TimeLapse {
             let now = self.runner.clock().now();
             steps.push(self.runtime.engine.open(request, key, now)?.effects);
         }
+
         self.runner.store().commit(&steps).await?;
         for step in steps {
             self.queue.extend(step.sends);

@@ -101,6 +101,7 @@ impl Counters {
     fn inboxes(&mut self, took: Duration) -> Vec<InboxTraffic> {
         let total = |inbox: &InboxCounters| inbox.unacked + inbox.published + inbox.delivered;
         self.inboxes.retain(|_, inbox| total(inbox) > 0);
+
         let mut busiest: Vec<_> = self.inboxes.iter_mut().collect();
         busiest.sort_unstable_by_key(|(_, inbox)| std::cmp::Reverse(total(inbox)));
         let reported = busiest.iter().take(INBOXES_MAX);
@@ -111,6 +112,7 @@ impl Counters {
             delivered: rate(inbox.delivered, took),
         });
         let reported = reported.collect();
+
         for (_, inbox) in busiest {
             (inbox.published, inbox.delivered) = (0, 0);
         }
@@ -125,6 +127,7 @@ impl Counters {
         }
         self.worlds
             .retain(|_, world| world.samples.iter().any(|(_, stored)| *stored > 0));
+
         let rates = self.worlds.iter().map(|(world, counts)| StoreRate {
             world: world.clone(),
             per_second: LOOK_BACK.map(|samples| counts.rate(samples)),
@@ -154,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_inbox_tells_what_is_unsettled_until_it_is_settled() {
+    fn a_delivery_is_reported_as_unacked_until_it_is_settled() {
         let traffic = Traffic::default();
         traffic.delivered(["q-Ross", "q-Ross", "q-Rachel"].into_iter());
         traffic.settled(["q-Ross", "q-Rachel"].into_iter());
@@ -181,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn rates_are_of_the_time_between_samples() {
+    fn rates_are_computed_over_the_time_between_samples() {
         let mut counters = Counters::default();
         let friends = Slug::new("friends").unwrap();
         let second = Duration::from_secs(1);

@@ -19,11 +19,11 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// Most roles read per check.
+/// Maximum number of roles read per check.
 const ROLES_MAX: u32 = 10_000;
-/// Each additional this many roles delays a check by a second, because every place runs the check.
+/// Checks are delayed by one second for every this many roles, because every place runs the check.
 const ROLES_PER_SECOND: usize = 64;
-/// Most groups rerouted per check.
+/// Maximum number of groups rerouted per check.
 const GROUPS_MAX: u32 = 1_000;
 
 /// The service of one process, for one world.
@@ -80,7 +80,9 @@ impl PlaceWatch {
         if now <= LeaseTerm::PLACE.until(self.since) {
             return Ok(());
         }
-        // Soon after an outage a place may come back, but none goes down: even its row may have been forgotten.
+
+        // Soon after an outage of the store, a place may be marked as back but not as down: even the row of a running
+        // place may have been deleted.
         let may_judge = self.runner.contact.expired_before(LeaseTerm::PLACE, now) == now;
         let were_down = self.runner.places_down(&self.world);
         let is_down = |place: &&Slug| {
@@ -90,6 +92,7 @@ impl PlaceWatch {
         };
         let places = world.places.iter().map(|place| &place.slug);
         let down: Arc<[Slug]> = places.filter(is_down).cloned().collect();
+
         self.log_changes(&down);
         self.runner.keep_away_from(&self.world, down.clone());
         if down.is_empty() {
@@ -131,12 +134,14 @@ impl PlaceWatch {
         let (false, Some(runtime)) = (waiting.is_empty(), self.runner.runtime(&self.world)) else {
             return Ok(());
         };
+
         let engine = &runtime.engine;
         let pace = self.runner.pace_now(engine).await?;
         let crowds = store.crowds(&self.world, 1).await?.into_iter();
         let up = crowds.filter(|crowd| !down.contains(&crowd.place));
         let mut up: Vec<_> = up.map(|crowd| (crowd.place, crowd.here)).collect();
         let group_max = engine.travel().map_or(1, |travel| travel.group_max);
+
         for waits in waiting {
             let now = self.runner.clock().now();
             let Some(start) = travel::relief(world, &waits, &mut up, group_max, now) else {

@@ -17,7 +17,7 @@ pub(crate) struct TurnContext<'a> {
     pub(crate) turn: &'a RoomTurn,
     pub(crate) speaker: &'a RoomMember,
     pub(crate) me: Arc<Character>,
-    /// Whom it can reach, and the speaker.
+    /// The seats that can hear the turn, including the speaker's.
     pub(crate) audience: Vec<SeatNumber>,
 }
 
@@ -27,11 +27,11 @@ pub(crate) struct TalkHistory {
     pub(crate) lines: Vec<RoomLine>,
     /// The id of the line that is being written.
     pub(crate) answer: MessageId,
-    /// Lines from this order on are not known to it.
+    /// The character does not know the lines with this order or a higher one.
     pub(crate) before: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub(crate) is_whole: bool,
-    /// The care that the answer owes, whatever `lines` show.
+    /// The care that the answer must show, regardless of what `lines` contain.
     pub(crate) care: Option<LineCare>,
 }
 
@@ -75,7 +75,7 @@ impl TurnContext<'_> {
         !line.changes.deleted && self.me.since.is_none_or(|since| since <= line.at)
     }
 
-    /// Those whom a line in this talk could pretend to come from, whether or not they are there.
+    /// The names that a line in this talk could impersonate, whether or not their owners are present.
     pub(crate) fn guarded_names(&self, world: &World) -> Vec<Name> {
         let members = self.room.members.iter().map(|member| &member.name);
         let cast = world.public_cast().take(GUARDED_CAST_MAX);

@@ -20,8 +20,8 @@ fn beat(contact: &StoreContact, seconds: RangeInclusive<u64>) {
     seconds.for_each(|second| contact.reached(at(second)));
 }
 
-/// Whatever the term, and whenever and for however long the store is away. After an outage that outlasts the lease, the
-/// holder needs ten seconds longer than the judge to reach the store.
+/// Tries every term, with outages of many starts and lengths. After an outage that outlasts the lease, the holder
+/// takes ten seconds longer to reach the store than the process that checks the lease.
 #[test]
 fn a_holder_that_renews_whenever_it_can_is_never_taken_for_dead() {
     for term in RENEWED {
@@ -47,7 +47,7 @@ fn a_holder_that_renews_whenever_it_can_is_never_taken_for_dead() {
 }
 
 #[test]
-fn time_stands_still_from_an_outage_until_the_others_could_renew() {
+fn no_lease_expires_from_the_start_of_an_outage_until_holders_could_renew() {
     let contact = StoreContact::default();
     let before = |second| contact.expired_before(LeaseTerm::ROOM_HOST, at(second));
     beat(&contact, 0..=10);
@@ -59,7 +59,7 @@ fn time_stands_still_from_an_outage_until_the_others_could_renew() {
 }
 
 #[test]
-fn outages_that_follow_each_other_closely_count_as_one_however_many() {
+fn any_number_of_outages_in_close_succession_count_as_one() {
     let contact = StoreContact::default();
     let before = |second| contact.expired_before(LeaseTerm::ROOM_HOST, at(second));
     for round in 0..100 {
@@ -72,7 +72,7 @@ fn outages_that_follow_each_other_closely_count_as_one_however_many() {
 }
 
 #[test]
-fn a_short_outage_holds_up_short_leases_only() {
+fn a_short_outage_delays_the_expiry_of_short_leases_only() {
     let contact = StoreContact::default();
     beat(&contact, 0..=10);
     beat(&contact, 15..=16);

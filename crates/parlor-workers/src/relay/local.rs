@@ -1,5 +1,6 @@
-//! The inboxes of chats in a world that names none on the bus. An event is handled by the process that wrote its row,
-//! or that swept it up. The row stays in the outbox until then, so a kill loses nothing.
+//! In-process inboxes for chats, used in a world that names no chat inboxes on the bus. An event is handled by the
+//! process that wrote its outbox row, or whose sweep found that row. The row stays in the outbox until the event has
+//! been handled, so nothing is lost if the process is killed.
 
 use crate::step::StepRunner;
 use async_trait::async_trait;
@@ -11,11 +12,11 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use tokio::sync::Notify;
 
-/// Most unsettled events of one inbox; further ones wait in the outbox.
+/// Maximum number of unsettled events in one inbox; further events wait in the outbox.
 const HELD_MAX: usize = 100_000;
 /// What logs and traces call these inboxes.
 const INBOX: &str = "in-process";
-/// These deliveries are known by the id of their event.
+/// Local deliveries are identified by the id of their event, so they need no token.
 const NO_TOKEN: DeliveryToken = DeliveryToken {
     epoch: 0,
     tag: 0,
@@ -43,9 +44,9 @@ struct LocalInbox {
 
 #[derive(Default)]
 struct HeldEvents {
-    /// All that are not settled. A sweep may find their rows again.
+    /// All unsettled events, by id, so that an event is not queued twice when a sweep finds its row again.
     unsettled: HashMap<EventId, Arc<Envelope>>,
-    /// Those that are not handed out, oldest first.
+    /// The events that have not been delivered yet, oldest first.
     ready: VecDeque<Arc<Envelope>>,
 }
 
@@ -131,7 +132,7 @@ impl Settler for LocalInbox {
             self.events.lock().unsettled.remove(&envelope.id);
             match verdict {
                 Verdict::Release => self.add(envelope),
-                // The commit that ended it has cleared its row.
+                // The commit that handled the event has already deleted its row.
                 Verdict::Ack if self.runner.outbox_is_the_durability() => {}
                 // A dead letter needs no copy: the line is in its chat, where an answer can be asked for again.
                 Verdict::Ack | Verdict::DeadLetter(_) => self.runner.sent([envelope.id]),
@@ -161,7 +162,7 @@ impl Subscription for LocalSubscription {
 }
 
 impl Drop for LocalSubscription {
-    /// A world that is closed may be opened again.
+    /// Requeues the unsettled events, because a closed world may be opened again.
     fn drop(&mut self) {
         let mut events = self.0.events.lock();
         let mut unsettled = Vec::from_iter(events.unsettled.values().cloned());
