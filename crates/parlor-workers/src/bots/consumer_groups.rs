@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn however_many_come_one_by_one_few_roles_act_for_all() {
+    fn the_number_of_roles_stays_bounded_when_bots_arrive_one_by_one() {
         let mut groups = ConsumerGroups::default();
         let parent = CancellationToken::new();
         let mut roles = Vec::new();

@@ -20,9 +20,9 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 
 /// How often to check for expired bots.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// Silent conversations are searched for once in this many checks.
-const LOOKS_PER_SILENCE_CHECK: u32 = 5;
+const CHECKS_PER_SILENCE_CHECK: u32 = 5;
 /// Maximum age of a closed conversation whose leftover inbox is still looked for. Older inboxes are left to the
 /// broker.
 const CLOSED_AGE_MAX: TimeDelta = TimeDelta::minutes(10);
@@ -56,17 +56,17 @@ impl DirectoryRole {
 
     /// Runs until cancelled. Failures are logged, and the work is left to a later check.
     pub async fn run(mut self, cancel: CancellationToken) {
-        cancel.run_until_cancelled(self.keep_looking()).await;
+        cancel.run_until_cancelled(self.keep_checking()).await;
     }
 
-    async fn keep_looking(&mut self) {
-        let mut tick = tokio::time::interval(LOOK_EVERY);
+    async fn keep_checking(&mut self) {
+        let mut tick = tokio::time::interval(CHECK_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let mut looks = 0u32;
+        let mut checks = 0u32;
         loop {
             tick.tick().await;
-            looks = looks.wrapping_add(1);
-            let for_silence = looks.is_multiple_of(LOOKS_PER_SILENCE_CHECK);
+            checks = checks.wrapping_add(1);
+            let for_silence = checks.is_multiple_of(CHECKS_PER_SILENCE_CHECK);
             if let Err(error) = self.look(for_silence).await {
                 tracing::warn!(world.name = %self.world, %error, "the directory can't be swept for now");
             }
@@ -92,7 +92,7 @@ impl DirectoryRole {
             self.swept.entry(name).or_default().extend(bots);
         }
         for (name, bots) in std::mem::take(&mut self.swept) {
-            if let Err(error) = self.see_off(&name, &bots, now).await {
+            if let Err(error) = self.clean_up_swept(&name, &bots, now).await {
                 tracing::warn!(world.name = %name, %error, "what expired bots left behind can't be removed yet");
                 self.swept.insert(name, bots);
             }
@@ -132,7 +132,8 @@ impl DirectoryRole {
         Ok(())
     }
 
-    /// Leaves alone what belongs to a bot that has taken the name of a swept one.
+    /// Stops tracking swept bots whose names are registered again, so that the new bots keep their inboxes and
+    /// conversations.
     async fn forget_returned(&mut self) -> PortResult<()> {
         let store = self.runner.store();
         for (world, swept) in &mut self.swept {
@@ -142,7 +143,12 @@ impl DirectoryRole {
     }
 
     /// Removes what these swept bots have left behind.
-    async fn see_off(&self, world: &Slug, bots: &[Slug], now: DateTime<Utc>) -> PortResult<()> {
+    async fn clean_up_swept(
+        &self,
+        world: &Slug,
+        bots: &[Slug],
+        now: DateTime<Utc>,
+    ) -> PortResult<()> {
         let Some(world) = self.runner.worlds().get(world) else {
             return Ok(());
         };
@@ -166,12 +172,14 @@ impl DirectoryRole {
         if store.is_paused(&self.world).await? {
             self.paused_at = now;
         }
-        // A line renews a conversation as a heartbeat does a lease, and nobody can speak in an outage either.
+
+        // A line renews a conversation as a heartbeat renews a lease, so a store outage does not count as silence.
         let patience = LeaseTerm::of_bots(bots.patience_seconds);
         let before = self.runner.contact.expired_before(patience, now) - patience.length;
         if before < self.paused_at {
             return Ok(());
         }
+
         let silent = store
             .silent(&self.world, before, CONVERSATIONS_AT_ONCE)
             .await?;
@@ -215,6 +223,7 @@ async fn orphaned_inboxes(
     if world.routing.inbox != InboxKind::Conversation {
         return Ok(Vec::new());
     }
+
     let mut pages = ConversationPages::new(&**store, world, ConversationStatus::Closed);
     while let Some(page) = pages.next().await? {
         let age = page.last().map(|last| now - last.created_at);
@@ -223,6 +232,7 @@ async fn orphaned_inboxes(
             break;
         }
     }
+
     let names: HashSet<&str> = bots.iter().map(Slug::as_str).collect();
     let began = |conversation: &&Conversation| {
         let first = conversation.participants.first();

@@ -22,6 +22,7 @@ impl BotsRole {
         self.runner.local_cast.remove(name, &held);
         self.returning = Some((earlier.unwrap_or(held), Instant::now()));
         self.arriving.clear();
+
         // Their inboxes are being removed. Cancel the roles that consumed them and ignore their results.
         self.served.clear();
         self.groups.clear();
@@ -46,6 +47,7 @@ impl BotsRole {
             // Only this process can remove an inbox, so just wait for its sweep to finish.
             drop(self.runner.sweeping.lock().await);
         }
+
         // `returning` is cleared last, so the bots keep their names if the store fails midway.
         let mut missing = names.clone();
         let held: HashSet<_> = self.held.iter().collect();
@@ -79,6 +81,7 @@ impl BotsRole {
             let reason = "another living bot has this name";
             return Err(PortError::retryable(&context, reason));
         }
+
         let settled = self.held.len() - self.arriving.len();
         let part = wanted.min(self.held.len() + settled.max(AT_ONCE));
         let mut failed_draws = 0;
@@ -89,6 +92,7 @@ impl BotsRole {
                 names.insert(self.rules.names.draw(&mut self.roll));
             }
             let names: Vec<_> = names.into_iter().collect();
+
             let before = self.held.len();
             self.register_bots(&names).await?;
             let has_grown = self.held.len() > before;
@@ -113,9 +117,10 @@ impl BotsRole {
             let bots: Vec<_> = some.iter().map(new).collect();
             let world = &self.options.world;
             let store = self.runner.store();
-            let taken = store.register_bots(world, self.lease(), &bots).await?;
-            for (name, taken) in some.iter().zip(taken) {
-                if taken {
+            let registered = store.register_bots(world, self.lease(), &bots).await?;
+
+            for (name, is_registered) in some.iter().zip(registered) {
+                if is_registered {
                     self.held.push(name.clone());
                     self.arriving.push(name.clone());
                 } else {
@@ -136,15 +141,18 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(name) else {
             return Err(PortError::terminal("no such world", name));
         };
+
         let topology = world.topology_of_bots(&self.arriving);
         self.bus.declare(&topology).await?;
         self.runner.look_for_newcomers(name).await;
         metrics::counter!(metric::BOTS_CAME).increment(self.arriving.len() as u64);
+
         let arrived = std::mem::take(&mut self.arriving);
         // Bots with their own settings for acknowledgement or effort get every message from the bus.
         if self.options.load.chain > 1 && self.factory.handling == Handling::default() {
             self.runner.local_cast.add(name, &arrived);
         }
+
         let new = topology.inboxes.into_iter().map(|binding| binding.inbox);
         // A bot's own inbox is new; shared ones may be served already.
         let own = world.routing.inbox == InboxKind::Character;
@@ -158,6 +166,7 @@ impl BotsRole {
         if inboxes.is_empty() {
             return Ok(());
         }
+
         let mut role = self.factory.role(world, inboxes);
         // Subscribe before any of them leaves: a removed inbox can't be subscribed to.
         role.listen().await;
@@ -165,8 +174,8 @@ impl BotsRole {
         Ok(())
     }
 
-    /// Renews the lease until the handle is dropped. On a task of its own, because a turn that sets up a crowd may
-    /// take longer than a lease lasts.
+    /// Renews the lease until the handle is dropped. This runs on its own task, because a turn that registers many
+    /// bots may take longer than the lease lasts.
     pub(super) fn keep_lease(&self) -> AbortOnDropHandle<()> {
         let runner = self.runner.clone();
         let held_lease = self.held_lease.clone();
@@ -189,12 +198,14 @@ impl BotsRole {
         let Some(world) = self.runner.worlds().get(&name) else {
             return Ok(());
         };
+
         let store = self.runner.store().clone();
         let host = self.options.host;
         let now = self.runner.clock().now();
         self.runner.local_cast.remove(&name, &self.leaving);
         directory::clean_up_after(&world, &self.leaving, &store, &self.bus, now).await?;
         store.remove_bots(&name, host, &self.leaving).await?;
+
         for inbox in world.inboxes_of_bots(&self.leaving) {
             self.served.remove(&inbox);
         }

@@ -56,7 +56,7 @@ const MISSED_MAX: u32 = 8;
 const DRAWS_MAX: u32 = 100;
 
 pub struct BotsOptions {
-    /// The world, which the runner must have.
+    /// The runner must be running this world.
     pub world: Slug,
     /// How many bots to host.
     pub count: u32,
@@ -105,7 +105,7 @@ pub struct BotsRole {
     seen: Option<Arc<World>>,
     /// The task that is opening conversations.
     opening: Option<AbortOnDropHandle<()>>,
-    /// What they do with their feeds.
+    /// Makes the bots post and read on their feeds.
     habits: Habits,
     roll: Roll,
 }
@@ -125,6 +125,7 @@ impl BotsRole {
         };
         let runtime = runner.runtime(&options.world).ok_or_else(no_bots)?;
         let rules = runtime.engine.bots().cloned().ok_or_else(no_bots)?;
+
         let handling = Handling {
             ack: match rules.acknowledge {
                 Acknowledge::Auto => AckMode::OnReceipt(options.host),
@@ -139,6 +140,7 @@ impl BotsRole {
             load: options.load,
             handling,
         };
+
         Ok(Self {
             roll: Dice::new(runtime.engine.seed(), options.host).roll("bots"),
             habits: Habits::new(runner.clone(), options.world.clone(), options.keys.clone()),
@@ -166,10 +168,10 @@ impl BotsRole {
         })
     }
 
-    /// Runs until cancelled; then the bots say no more and leave.
+    /// Runs until cancelled. The bots then stop speaking and leave.
     ///
     /// # Errors
-    /// When the bus refuses a subscription for good, or no name is free.
+    /// Fails if the bus permanently refuses a subscription, or on any other error that is not retryable.
     pub async fn run(mut self, cancel: CancellationToken) -> PortResult<()> {
         let ending = cancel.child_token();
         let ended = self.take_turns(&ending).await;
@@ -198,6 +200,7 @@ impl BotsRole {
         let mut acted_at = Instant::now();
         let _kept = self.keep_lease();
         self.stop_acting = cancel.child_token();
+
         loop {
             tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
@@ -207,6 +210,7 @@ impl BotsRole {
                     continue;
                 }
             }
+
             let turn = self.turn(&mut acted_at, cancel);
             match cancel.run_until_cancelled(turn).await {
                 None => return Ok(()),
@@ -223,7 +227,7 @@ impl BotsRole {
         }
     }
 
-    /// One turn: makes up for a lapse of the lease, adds missing bots, and lets each bot act.
+    /// Takes one turn: recovers from a lapsed lease, adds missing bots, and lets each bot act.
     async fn turn(&mut self, acted_at: &mut Instant, cancel: &CancellationToken) -> PortResult<()> {
         let wanted = usize::try_from(self.options.count).unwrap_or(usize::MAX);
         let lease = self.lease();
@@ -234,6 +238,7 @@ impl BotsRole {
                 self.handle_lost_lease(cancel);
             }
         }
+
         if !self.rejoin().await? {
             return Ok(());
         }
@@ -242,6 +247,7 @@ impl BotsRole {
         if self.held.len() < wanted {
             self.add_missing(wanted).await?;
         }
+
         let span = acted_at.elapsed();
         *acted_at = Instant::now();
         self.act(span, cancel).await
@@ -278,10 +284,12 @@ impl BotsRole {
         };
         let roles = (&mut self.acting, cancel);
         self.listeners.look(&world, &self.held, roles).await?;
+
         let leaving = Bots::chance_within(self.rules.leaves_per_hour / 60.0, span);
-        for place in self.roll.which(self.held.len(), leaving).into_iter().rev() {
-            self.leaving.push(self.held.swap_remove(place));
+        for index in self.roll.which(self.held.len(), leaving).into_iter().rev() {
+            self.leaving.push(self.held.swap_remove(index));
         }
+
         let opening = Bots::chance_within(self.rules.opens_per_minute, span);
         let openers = self.roll.which(self.held.len(), opening);
         let is_over = |task: &AbortOnDropHandle<()>| task.is_finished();
@@ -294,6 +302,7 @@ impl BotsRole {
             let pairs = self.pick_partners(&world, &openers);
             self.open(&world, pairs, cancel).await?;
         }
+
         self.habits.act(&self.held, span, &mut self.roll);
         self.remove_bots().await
     }
@@ -305,22 +314,24 @@ impl BotsRole {
             self.others = world.registered().cloned().collect();
             self.seen = Some(world.clone());
         }
+
         // Conversation inboxes are created first, and must still be young when their conversations are stored.
-        let most = match world.routing.inbox {
+        let pairs_max = match world.routing.inbox {
             InboxKind::Conversation => OPENING_WITH_INBOX_MAX,
             _ => usize::MAX,
         };
         let mut pairs = Vec::new();
         let mut missed = 0;
-        for place in openers {
-            let bot = &self.held[*place];
+        for index in openers {
+            let bot = &self.held[*index];
             // The bot may have become busy a moment ago.
             if self.busy.get(bot.as_str()).copied().unwrap_or(0) >= self.rules.talks_max {
                 continue;
             }
-            if pairs.len() == most {
+            if pairs.len() == pairs_max {
                 break;
             }
+
             let Some(other) = self.rules.pick(&self.others, &self.busy, &mut self.roll) else {
                 missed += 1;
                 if missed == MISSED_MAX {
@@ -332,6 +343,7 @@ impl BotsRole {
             if other.slug == *bot {
                 continue;
             }
+
             let names = [bot, &other.slug].map(|slug| Name::from(slug.as_str()));
             for name in &names {
                 *self.busy.entry(name.clone()).or_default() += 1;
@@ -354,6 +366,7 @@ impl BotsRole {
             let roles = (&mut self.acting, cancel);
             self.listeners.listen(world, inboxes, roles).await?;
         }
+
         let request = |[from, to]: [Name; 2]| StartRequest {
             from: Some(from.into()),
             to: Some(to.into()),
@@ -361,6 +374,7 @@ impl BotsRole {
             ..StartRequest::default()
         };
         let requests: Vec<_> = pairs.into_iter().map(request).collect();
+
         let director = self.director.clone();
         let world = world.name.clone();
         let stop_acting = self.stop_acting.clone();
@@ -386,8 +400,8 @@ fn lease(runner: &StepRunner, host: Uuid, seconds: u32) -> Lease {
     }
 }
 
-/// A bot of one of the runner's worlds is gone if its lease ended before the time returned. One time serves all
-/// worlds, because they share one sweep.
+/// Returns the cutoff for the leases of bots: a bot whose lease ended before this time is gone. All of the runner's
+/// worlds have the same cutoff, because they share one sweep.
 pub fn expired_before(runner: &StepRunner, now: DateTime<Utc>) -> DateTime<Utc> {
     let of_world = |world: &Arc<World>| {
         let seconds = runner.runtime(&world.name)?.engine.bots()?.lease_seconds;
@@ -401,7 +415,7 @@ pub fn expired_before(runner: &StepRunner, now: DateTime<Utc>) -> DateTime<Utc> 
     worlds.iter().filter_map(of_world).min().unwrap_or(now)
 }
 
-/// An error that may pass if the bot asks again.
+/// A retryable error: the request may succeed if the bot repeats it.
 fn try_later(code: &'static str, detail: &str) -> BotError {
     BotError {
         retryable: true,

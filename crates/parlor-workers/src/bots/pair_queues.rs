@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 /// How often the list of active conversations is checked.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// An inbox younger than this may belong to a conversation that is about to be stored.
 const YOUNG: Duration = Duration::from_secs(2);
 
@@ -25,7 +25,7 @@ type Inboxes = HashSet<String>;
 /// The listeners on the inboxes of some bots' conversations.
 pub(crate) struct Listeners {
     factory: RoleFactory,
-    looked: Option<Instant>,
+    checked_at: Option<Instant>,
     /// When listening began, for each inbox.
     since: HashMap<String, Instant>,
     groups: Vec<ListenerGroup>,
@@ -41,7 +41,7 @@ impl Listeners {
     pub(crate) fn new(factory: RoleFactory) -> Self {
         Self {
             factory,
-            looked: None,
+            checked_at: None,
             since: HashMap::new(),
             groups: Vec::new(),
         }
@@ -55,11 +55,12 @@ impl Listeners {
         held: &[Slug],
         (roles, cancel): (&mut JoinSet<PortResult<()>>, &CancellationToken),
     ) -> PortResult<()> {
-        let due = self.looked.is_none_or(|at| at.elapsed() >= LOOK_EVERY);
+        let due = self.checked_at.is_none_or(|at| at.elapsed() >= CHECK_EVERY);
         if world.routing.inbox != InboxKind::Conversation || !due {
             return Ok(());
         }
-        self.looked = Some(Instant::now());
+        self.checked_at = Some(Instant::now());
+
         // Messages that arrived before an inbox was removed have been handled by now.
         let since = &mut self.since;
         self.groups.retain(|group| {
@@ -73,7 +74,8 @@ impl Listeners {
             }
             !group.inboxes.is_empty()
         });
-        let (open, ours) = self.open(world, held).await?;
+
+        let (open, ours) = self.active_inboxes(world, held).await?;
         let known = self.since.iter();
         let over = known.filter(|(inbox, at)| !open.contains(*inbox) && at.elapsed() >= YOUNG);
         let over: Vec<_> = over.map(|(inbox, _)| inbox.clone()).collect();
@@ -94,6 +96,7 @@ impl Listeners {
         if inboxes.is_empty() {
             return Ok(());
         }
+
         let now = Instant::now();
         self.since
             .extend(inboxes.iter().map(|inbox| (inbox.clone(), now)));
@@ -102,6 +105,7 @@ impl Listeners {
             inboxes: inboxes.clone(),
             end: end.clone(),
         });
+
         let role = self.factory.role(world.clone(), inboxes);
         roles.spawn(async move {
             if let Err(error) = role.run(end.clone()).await {
@@ -120,6 +124,7 @@ impl Listeners {
         if inboxes.is_empty() {
             return Ok(inboxes);
         }
+
         let mut served = self.factory.runner.served.0.lock().await;
         let declare = |some: &[String]| {
             let topology = world.topology_of_conversations(some);
@@ -167,7 +172,7 @@ impl Listeners {
     }
 
     /// The inboxes of a world's active conversations, and those of them that this process should listen to.
-    async fn open(&self, world: &World, held: &[Slug]) -> PortResult<(Inboxes, Inboxes)> {
+    async fn active_inboxes(&self, world: &World, held: &[Slug]) -> PortResult<(Inboxes, Inboxes)> {
         let held: HashSet<&str> = held.iter().map(Slug::as_str).collect();
         let mut all = HashSet::new();
         let mut ours = HashSet::new();

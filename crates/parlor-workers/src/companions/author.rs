@@ -18,7 +18,7 @@ use uuid::Uuid;
 const AT_ONCE: usize = 16;
 /// Longest line, in characters.
 const LINE_CHARS_MAX: usize = 400;
-/// Most characters of a persona that are sent to the model.
+/// Maximum number of characters of a persona that are sent to the model.
 const PERSONA_CHARS_MAX: usize = 600;
 /// An opinion at least this strong counts as for or against a topic.
 const FIRM: f64 = 0.1;
@@ -48,6 +48,7 @@ impl Producer {
         if authors.is_empty() {
             return;
         }
+
         let households = parts.iter_mut().flat_map(|part| &mut part.households);
         let is_personal = run.planned == 1 && run.due_at.is_none();
         let calls = households.filter_map(|household| {
@@ -56,6 +57,7 @@ impl Producer {
             Some(self.rewrite(self.author_of(talk, &authors)?, talk, payer))
         });
         let calls: Vec<_> = calls.collect();
+
         let mut written = futures::stream::iter(calls).buffer_unordered(AT_ONCE);
         let mut failed = 0_u32;
         let mut reason = String::new();
@@ -98,6 +100,7 @@ impl Producer {
             ..self.question(talk)
         };
         let reply = author.decide(&question).await?;
+
         let lines = reply["lines"].as_array().into_iter().flatten();
         for (line, text) in talk.lines.iter_mut().zip(lines.filter_map(Value::as_str)) {
             let text = tidy(text);
@@ -126,6 +129,7 @@ impl Producer {
             // Writing to a string can't fail.
             let _ = writeln!(setting, "- {name}: {persona} Feels {mood}, and is {side}.");
         }
+
         let mut text = format!("They talk about: {}\n\nThe drafts:\n", talk.topic);
         let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
         for (number, line) in (1..).zip(&talk.lines) {
@@ -133,6 +137,7 @@ impl Producer {
             let to = name(line.to);
             let _ = writeln!(text, "{number}. {from} to {to}: {}", line.text);
         }
+
         let count = talk.lines.len();
         let schema = json!({
             "type": "object",

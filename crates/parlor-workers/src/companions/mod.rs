@@ -69,7 +69,7 @@ impl GenerationOptions {
 /// The language models that write whole conversations, by dialect.
 pub type Authors = BTreeMap<String, Arc<dyn DecisionModel>>;
 
-/// Returns the authors of the moment: a model may be connected while a server runs.
+/// Returns the current authors. They can change, because a model may be connected while the server runs.
 pub type CurrentAuthors = Arc<dyn Fn() -> Authors + Send + Sync>;
 
 /// Decides a world's turns and puts them into words.
@@ -147,8 +147,8 @@ impl Producer {
         Agenda::new(&self.generator, &topics, now.date_naive())
     }
 
-    /// The people who sit a run out. Whoever gets companions before the first of a day's scheduled runs hears them
-    /// talk at once, in place of that run, so that their day has no more conversations than anybody else's.
+    /// Returns the people whom a run skips. If a person gets companions before the first scheduled run of a day, the
+    /// companions talk at once instead of in that run, so that the person gets no extra conversation that day.
     async fn had_first_talk(
         &self,
         store: &dyn Store,
@@ -182,6 +182,7 @@ impl Producer {
                 skip(&mut tally, Skip::HadFirstTalk);
                 return nothing(household.owner);
             }
+
             let event = Uuid::new_v5(&run.id, household.owner.0.as_bytes());
             let dice = Dice::new(run.seed, event);
             let mut turn = self.generator.turn(agenda, household, dice, run.at);
@@ -225,6 +226,7 @@ impl Producer {
             version: companions[*place].version,
             difficulty,
         };
+
         if let Err(reason) = &turn.talk {
             skip(tally, *reason);
         }
@@ -236,6 +238,7 @@ impl Producer {
             *tally.participants.entry(size).or_default() += 1;
         }
         tally.runaways += turn.runaways.len() as u64;
+
         HouseholdResult {
             owner: household.owner,
             changes: turn.changes.iter().map(change).collect(),
@@ -265,6 +268,7 @@ impl Producer {
             About::Absence => "absence",
             About::RareEvent => "rare_event",
         };
+
         Some(BulkTalk {
             id: ConversationId(dice.event()),
             topic: talk.topic.clone(),
@@ -325,6 +329,7 @@ fn notices(
             read_at: None,
         }
     });
+
     let found = turn.talk.as_ref().ok().filter(|talk| talk.coins > 0);
     let found = found.map(|talk| Notice {
         id: Uuid::new_v5(&dice.event(), b"rare event"),

@@ -18,7 +18,7 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// Most runs processed before the clock is checked again.
+/// Maximum number of runs processed before the clock is checked again.
 const RUNS_AT_ONCE: usize = 20;
 
 pub struct ScheduleRole {
@@ -43,17 +43,17 @@ impl ScheduleRole {
     /// Runs until cancelled.
     pub async fn run(self, cancel: CancellationToken) {
         super::work::register_counters(self.world());
-        cancel.run_until_cancelled(self.keep_looking()).await;
+        cancel.run_until_cancelled(self.keep_polling()).await;
     }
 
-    async fn keep_looking(&self) {
-        let mut looked_at = self.clock.now();
+    async fn keep_polling(&self) {
+        let mut polled_at = self.clock.now();
         loop {
             let now = self.clock.now();
-            // A time that falls due while it is unknown whether the leader lives is left to whoever leads afterwards.
-            let settled_until = self.expired_before(looked_at, now);
-            match self.look(looked_at, now).await {
-                Ok(()) => looked_at = settled_until,
+            // While it is unknown whether the leader is alive, scheduled times are left pending for the next leader.
+            let settled_until = self.expired_before(polled_at, now);
+            match self.look(polled_at, now).await {
+                Ok(()) => polled_at = settled_until,
                 Err(error) => {
                     tracing::warn!(world = %self.world(), %error, "can't begin or resume a run");
                 }
@@ -62,10 +62,11 @@ impl ScheduleRole {
         }
     }
 
-    /// The leader is dead if its lease ended before the time returned, which is never earlier than at the last poll.
-    fn expired_before(&self, looked_at: DateTime<Utc>, now: DateTime<Utc>) -> DateTime<Utc> {
+    /// Returns the cutoff for the leader's lease: the leader is presumed dead if its lease ended before this time. The
+    /// cutoff is never earlier than it was at the last poll.
+    fn expired_before(&self, polled_at: DateTime<Utc>, now: DateTime<Utc>) -> DateTime<Utc> {
         let before = self.contact.expired_before(LeaseTerm::RUN_LEADER, now);
-        before.max(looked_at).min(now)
+        before.max(polled_at).min(now)
     }
 
     /// Does the work that fell due between two polls.
@@ -86,6 +87,7 @@ impl ScheduleRole {
             let after = after.min(now - term.length * 2);
             self.begin_due(after, now).await?;
         }
+
         // Each newcomer has a run of their own, which should not wait for the next poll.
         for _ in 0..RUNS_AT_ONCE {
             match self.store.unfinished_run(self.world()).await? {
@@ -103,6 +105,7 @@ impl ScheduleRole {
         let Some(due_at) = schedule.next_after(after).filter(|due_at| *due_at <= now) else {
             return Ok(());
         };
+
         let run = NewCompanionRun {
             due_at: Some(due_at),
             percent: self.producer.generator().rules().group.percent,

@@ -125,6 +125,7 @@ impl Producer {
         if let Some(cached) = fresh {
             return Ok(cached.topics.clone());
         }
+
         let topics = in_order(store.pooled_topics(world, at).await?);
         *cached = Some(CachedTopics {
             at,
@@ -135,7 +136,7 @@ impl Producer {
     }
 }
 
-/// Stores return topics in different orders, and the dice pick by index.
+/// Sorts topics, because the dice pick by index and stores return topics in different orders.
 fn in_order(mut topics: Vec<Topic>) -> Vec<Topic> {
     topics.sort_by(|a, b| a.text.cmp(&b.text));
     topics

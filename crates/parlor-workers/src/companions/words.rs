@@ -8,7 +8,7 @@ use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-/// By dialect.
+/// Phrasings by the name of their dialect.
 type Phrasings = BTreeMap<String, Arc<dyn Phrasing>>;
 
 /// The phrasing that each character uses.
@@ -27,14 +27,14 @@ struct SpeakerPhrasing {
 impl Wording {
     /// The wording for a world's cast, or the name of a character that has no phrasing.
     pub(super) fn new(world: &World, given: &Phrasings) -> Result<Self, String> {
-        let mut places: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut indexes: BTreeMap<&str, usize> = BTreeMap::new();
         let mut phrasings = Vec::new();
         let mut of = HashMap::new();
         for character in &world.cast {
             let phrasing = given
                 .get(&character.dialect)
                 .ok_or_else(|| character.name.clone())?;
-            let place = *places.entry(&character.dialect).or_insert_with(|| {
+            let index = *indexes.entry(&character.dialect).or_insert_with(|| {
                 let samples = phrasing.samples();
                 phrasings.push(SpeakerPhrasing {
                     phrasing: Arc::clone(phrasing),
@@ -42,7 +42,7 @@ impl Wording {
                 });
                 phrasings.len() - 1
             });
-            of.insert(character.slug.clone(), place);
+            of.insert(character.slug.clone(), index);
         }
         Ok(Self { phrasings, of })
     }
@@ -57,7 +57,7 @@ impl Wording {
     ) -> Vec<BulkLine> {
         let mut roll = dice.roll("words");
         let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
-        let companion = |place: usize| &household.companions[talk.participants[place].companion];
+        let companion = |index: usize| &household.companions[talk.participants[index].companion];
         let line = |cue: &parlor_model::Cue| {
             let me = companion(cue.speaker);
             let other = companion(cue.to);
@@ -70,11 +70,12 @@ impl Wording {
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
             };
+
             // A companion whose character has left the cast speaks like the cast's first member.
-            let place = self.of.get(&me.character).copied().unwrap_or(0);
-            let speaker = &self.phrasings[place];
-            let (number, text) = speaker.phrasing.say(&phrase, &used[place], &mut roll);
-            used[place].push(number);
+            let index = self.of.get(&me.character).copied().unwrap_or(0);
+            let speaker = &self.phrasings[index];
+            let (number, text) = speaker.phrasing.say(&phrase, &used[index], &mut roll);
+            used[index].push(number);
             let sentiment = speaker.sentiments.get(number as usize).copied();
             BulkLine {
                 speaker: cue.speaker,

@@ -21,7 +21,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinSet;
 
 /// Pause before a worker tries again to claim batches that others may release.
-const AGAIN: Duration = Duration::from_millis(200);
+const RETRY_AFTER: Duration = Duration::from_millis(200);
 /// Longest pause after a failure.
 const PAUSE_MAX: Duration = Duration::from_secs(3);
 
@@ -62,12 +62,14 @@ pub async fn work(
         contact: StoreContact::default(),
         progress,
     });
+
     // The last worker to end drops `progress`, which ends the reports.
     let workers = std::iter::repeat_n(shared, options.workers.max(1));
     let mut workers: JoinSet<_> = workers.map(RunWork::work).collect();
     while let Some(ended) = workers.join_next().await {
         ended.map_err(|error| PortError::terminal("a worker ended", error))??;
     }
+
     let finished = store.finish_run(run.id, clock.now()).await?;
     counter!(metric::RUNS, "world" => run.world.to_string()).increment(1);
     finished.ok_or_else(|| PortError::terminal("the run is gone", run.id))
@@ -86,7 +88,7 @@ struct RunWork {
     unclaimed: AtomicU64,
     /// Wakes the workers that are waiting for the run to end.
     done: Notify,
-    /// Kept up by the claims, since a command that works on a run has no heartbeat.
+    /// Updated by each claim, because a command that works on a run sends no heartbeats.
     contact: StoreContact,
     progress: mpsc::Sender<RunTotals>,
 }
@@ -95,13 +97,13 @@ impl RunWork {
     /// The loop of one worker.
     async fn work(self: Arc<Self>) -> PortResult<()> {
         let mut failing_since: Option<DateTime<Utc>> = None;
-        let mut pause = AGAIN;
+        let mut pause = RETRY_AFTER;
         loop {
             match self.part().await {
                 Ok(true) => return Ok(()),
                 Ok(false) => {
                     failing_since = None;
-                    pause = AGAIN;
+                    pause = RETRY_AFTER;
                 }
                 Err(error) if error.is_retryable() => {
                     let now = self.clock.now();
@@ -131,6 +133,19 @@ impl RunWork {
     /// Claims, decides and writes one part. Returns true when the run is done.
     async fn part(&self) -> PortResult<bool> {
         let now = self.clock.now();
+        let batches = self.claim(now).await?;
+        if batches.is_empty() {
+            return self.finish_or_wait(now).await;
+        }
+
+        let mut decided = self.decide(batches).await?;
+        self.producer.write(&self.run, &mut decided).await;
+        self.commit_and_report(decided).await?;
+        Ok(false)
+    }
+
+    /// Claims the batches of the next part. Returns none if all are done or claimed by other workers.
+    async fn claim(&self, now: DateTime<Utc>) -> PortResult<Vec<ClaimedBatch>> {
         let term = self.options.lease;
         let expired_before = self.contact.expired_before(term, now);
         let claim =
@@ -138,22 +153,30 @@ impl RunWork {
                 .claim_batches(&self.run, expired_before, term.until(now), self.batches());
         let batches = self.timed("claim", claim).await?;
         self.contact.reached(self.clock.now());
+
         let people: usize = batches.iter().map(|batch| batch.households.len()).sum();
         let less = |left: u64| Some(left.saturating_sub(people as u64));
         // Can't fail: the closure always returns `Some`.
         let _ = self
             .unclaimed
             .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
-        if batches.is_empty() {
-            let done = self.done.notified();
-            let run = self.store.finish_run(self.run.id, now).await?;
-            if run.is_none_or(|run| run.status == RunStatus::Done) {
-                self.done.notify_waiters();
-                return Ok(true);
-            }
-            let _ = tokio::time::timeout(AGAIN, done).await;
-            return Ok(false);
+        Ok(batches)
+    }
+
+    /// Tries to finish the run, and returns true if it is done. Otherwise waits a moment for the other workers.
+    async fn finish_or_wait(&self, now: DateTime<Utc>) -> PortResult<bool> {
+        let done = self.done.notified();
+        let run = self.store.finish_run(self.run.id, now).await?;
+        if run.is_none_or(|run| run.status == RunStatus::Done) {
+            self.done.notify_waiters();
+            return Ok(true);
         }
+        let _ = tokio::time::timeout(RETRY_AFTER, done).await;
+        Ok(false)
+    }
+
+    /// Decides the batches on a blocking thread.
+    async fn decide(&self, batches: Vec<ClaimedBatch>) -> PortResult<Vec<BatchResult>> {
         let producer = Arc::clone(&self.producer);
         let agenda = Arc::clone(&self.agenda);
         let run = self.run.clone();
@@ -164,13 +187,16 @@ impl RunWork {
             batches.iter().map(decide).collect::<Vec<BatchResult>>()
         });
         let decided = self.timed("decide", decision).await;
-        let mut decided = decided
-            .map_err(|error| PortError::terminal("a part of the run can't be decided", error))?;
-        self.producer.write(&self.run, &mut decided).await;
+        decided.map_err(|error| PortError::terminal("a part of the run can't be decided", error))
+    }
+
+    /// Commits a part, and reports the totals of the batches that were applied.
+    async fn commit_and_report(&self, decided: Vec<BatchResult>) -> PortResult<()> {
         let mut tallies: BTreeMap<u32, RunTotals> = decided
             .iter()
             .map(|batch| (batch.number, batch.tally.clone()))
             .collect();
+
         let commit = self.commit(decided);
         match self.timed("write", commit).await? {
             BulkOutcome::Applied(numbers) => {
@@ -182,13 +208,13 @@ impl RunWork {
                 let _ = self.progress.send(tally).await;
             }
             // A companion was modified meanwhile. Pause, or repeated changes would keep this worker spinning.
-            BulkOutcome::Stale => tokio::time::sleep(AGAIN).await,
+            BulkOutcome::Stale => tokio::time::sleep(RETRY_AFTER).await,
         }
-        Ok(false)
+        Ok(())
     }
 
-    /// Writes a part. What models wrote is kept through an outage: it was paid for, and nobody else may claim it for
-    /// a long time. Any other part is cheaper to decide again than to copy.
+    /// Writes a part. If models wrote it, the write is retried during an outage, because the words were paid for and
+    /// nobody else may claim the part for a long time. Any other part is cheaper to decide again than to copy.
     async fn commit(&self, decided: Vec<BatchResult>) -> PortResult<BulkOutcome> {
         if (self.producer.authors)().is_empty() {
             return self.store.commit_batches(&self.run, decided).await;

@@ -35,6 +35,7 @@ impl BotApiRole {
         };
         let mut subscription = self.api.bus.subscribe(options).await?;
         let settler = subscription.settler();
+
         loop {
             let deliveries = tokio::select! {
                 () = cancel.cancelled() => return Ok(()),
@@ -45,9 +46,10 @@ impl BotApiRole {
                 Err(_) if cancel.is_cancelled() => return Ok(()),
                 Err(error) => return Err(error),
             };
+
             let served = deliveries.into_iter().map(|delivery| self.serve(delivery));
-            let ends = futures::future::join_all(served).await;
-            if let Err(error) = settler.settle(ends).await {
+            let verdicts = futures::future::join_all(served).await;
+            if let Err(error) = settler.settle(verdicts).await {
                 tracing::warn!(%error, "some requests could not be acknowledged and will be redelivered");
             }
         }
@@ -80,6 +82,7 @@ impl BotApiRole {
         if !world.is_ok_and(|(world, _)| is_reply_address(to, &world)) {
             return Verdict::DeadLetter(format!("replies don't go to '{to}'"));
         }
+
         let reply = outcome.map_or_else(|error| json!(error), |reply| json!(reply));
         let body = Bytes::from(reply.to_string());
         let correlation = header(request, "correlation-id");

@@ -62,10 +62,12 @@ impl BotService {
         if store.bots_count(&world.name, expired_before).await? >= FOREIGN_MAX {
             return Err(BotError::refused("full", "the directory is full"));
         }
+
         let wanted = name.as_deref().map(slug).transpose()?;
         let host = (self.ids)();
         let secret = format!("{}{}", (self.ids)().simple(), (self.ids)().simple());
         let mut roll = Dice::new(0, (self.ids)()).roll("name");
+
         for _ in 0..DRAWS_MAX {
             let name = wanted.clone().unwrap_or_else(|| bots.names.draw(&mut roll));
             let key = format!("{}.{name}.{secret}", world.name);
@@ -74,11 +76,13 @@ impl BotService {
                 dialect: None,
                 key_digest: Some(digest(&key)),
             };
+
             let character = world.foreign_bot(&name);
             let namesake = world.named(character.name.as_str());
             if namesake.is_some_and(|other| other.origin == Origin::World) {
-                return Err(taken(&name));
+                return Err(name_taken(&name));
             }
+
             let topology = world.topology_of(character.clone());
             self.bus.declare(&topology).await?;
             let lease = lease(&self.runner, host, bots.lease_seconds);
@@ -95,7 +99,7 @@ impl BotService {
                 }));
             }
             if wanted.is_some() {
-                return Err(taken(&name));
+                return Err(name_taken(&name));
             }
         }
         Err(BotError::refused("full", "no name is free"))
@@ -111,6 +115,7 @@ impl BotService {
         let world = slug()?;
         let name = slug()?;
         let (world, bots) = self.world(&world)?;
+
         let store = self.runner.store();
         let expired_before = self.expired_before(self.runner.clock().now());
         let bot = store.bot(&world.name, &name, expired_before).await?;
@@ -119,6 +124,7 @@ impl BotService {
             kept.is_some_and(|kept| is_same_digest(kept, &digest(key)))
         };
         let bot = bot.filter(has_key).ok_or_else(unknown)?;
+
         let lease = lease(&self.runner, bot.host, bots.lease_seconds);
         let is_renewed = store.renew_lease(lease).await?;
         is_renewed.then_some((world, bots, bot)).ok_or_else(unknown)
@@ -133,15 +139,40 @@ impl BotService {
         let (world, _) = self.world(world)?;
         let after = after.as_deref().map(slug).transpose()?;
         let limit = limit.unwrap_or(LISTED_MAX).clamp(1, LISTED_MAX);
+
         let expired_before = self.expired_before(self.runner.clock().now());
         let store = self.runner.store();
         let mut bots = store
             .bots(&world.name, expired_before, after.as_ref(), limit + 1)
             .await?;
+
         let more = bots.len() > limit as usize;
         bots.truncate(limit as usize);
         let next = bots.last().filter(|_| more).map(|bot| bot.name.to_string());
         Ok((world, bots, next))
+    }
+
+    /// Lists the inboxes of one page of bots.
+    async fn list_inboxes(
+        &self,
+        world: &Slug,
+        after: Option<String>,
+        limit: Option<u32>,
+    ) -> Result<BotReply, BotError> {
+        let (world, bots, next) = self.list(world, after, limit).await?;
+        let inbox = |bot| world.inbox_of(&character_of(&world, bot));
+        let mut names: Vec<_> = bots.iter().map(inbox).collect();
+        names.sort_unstable();
+        names.dedup();
+
+        let statuses = self.bus.inboxes(&names).await?;
+        let items = statuses.into_iter().map(|status| ListedInbox {
+            name: status.name,
+            ready: status.ready,
+            consumers: status.consumers,
+        });
+        let items = items.collect();
+        Ok(BotReply::Inboxes { items, next })
     }
 
     async fn open(
@@ -155,12 +186,14 @@ impl BotService {
         if let Some(text) = &text {
             check_length("line", text)?;
         }
+
         self.runner.look_for_newcomers(&world.name).await;
         let world = self.runner.worlds().get(&world.name).unwrap_or(world);
         let to = match to {
             Some(to) => to,
             None => self.pick_partner(&world, &bots, &bot.name).await?,
         };
+
         let request = StartRequest {
             from: Some(bot.name.to_string()),
             to: Some(to),
@@ -170,6 +203,7 @@ impl BotService {
         };
         let started = self.director.start(&world.name, request).await;
         let started = started.map_err(refusal)?;
+
         let id = started.conversation.id;
         if let Some(text) = text {
             let event = Envelope::opening(&started.conversation, &bot.name, None);
@@ -209,6 +243,7 @@ impl BotService {
     ) -> Result<BotReply, BotError> {
         let (world, _, bot) = self.bot_of(key).await?;
         check_length("line", &text)?;
+
         let store = self.runner.store();
         let unknown =
             || BotError::refused("unknown_conversation", "there is no such line to answer");
@@ -217,6 +252,7 @@ impl BotService {
             one.world == world.name && one.participants.iter().any(|p| *p == *bot.name.as_str())
         };
         let conversation = conversation.filter(is_in).ok_or_else(unknown)?;
+
         let event = match message.map(MessageId) {
             None => Envelope::opening(&conversation, &bot.name, None),
             Some(id) => {
@@ -243,6 +279,7 @@ impl BotService {
             }
             step
         });
+
         let step = step.await;
         match step.map_err(|error| PortError::terminal("the line could not be said", error))? {
             StepResult::Done(_) => Ok(()),
@@ -280,21 +317,7 @@ impl BotApi for BotService {
                 let items = bots.iter().map(|bot| listed(&world, bot, &busy)).collect();
                 Ok(BotReply::Bots { items, next })
             }
-            BotRequest::Inboxes { after, limit } => {
-                let (world, bots, next) = self.list(world, after, limit).await?;
-                let inbox = |bot| world.inbox_of(&character_of(&world, bot));
-                let mut names: Vec<_> = bots.iter().map(inbox).collect();
-                names.sort_unstable();
-                names.dedup();
-                let statuses = self.bus.inboxes(&names).await?;
-                let items = statuses.into_iter().map(|status| ListedInbox {
-                    name: status.name,
-                    ready: status.ready,
-                    consumers: status.consumers,
-                });
-                let items = items.collect();
-                Ok(BotReply::Inboxes { items, next })
-            }
+            BotRequest::Inboxes { after, limit } => self.list_inboxes(world, after, limit).await,
             BotRequest::Renew { key } => {
                 let (_, Bots { lease_seconds, .. }, _) = self.bot_of(&key).await?;
                 Ok(BotReply::Renewed { lease_seconds })
@@ -395,7 +418,7 @@ fn character_of(world: &World, bot: &BotRecord) -> Character {
     world.bot_of(bot.name.clone(), bot.dialect.as_deref(), bot.is_foreign())
 }
 
-fn taken(name: &Slug) -> BotError {
+fn name_taken(name: &Slug) -> BotError {
     BotError::refused("name_taken", format!("somebody else is called '{name}'"))
 }
 
@@ -416,7 +439,7 @@ fn listed(world: &World, bot: &BotRecord, busy: &foldhash::HashMap<Name, u32>) -
         busy: busy.get(bot.name.as_str()).copied().unwrap_or(0),
         name: bot.name.to_string(),
         since: bot.since,
-        // Its host may have renewed the lease before it came.
+        // The host's lease may have been last renewed before this bot joined.
         last_seen: bot.last_seen.max(bot.since),
         dialect: (!bot.is_foreign()).then_some(character.dialect),
     }

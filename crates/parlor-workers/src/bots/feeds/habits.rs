@@ -67,6 +67,7 @@ impl Habits {
                 let Some(me) = feeds.runtime.engine.world().character(bot).cloned() else {
                     continue;
                 };
+
                 let feeds = feeds.clone();
                 let seen = self.seen.clone();
                 let key = (self.keys)();
@@ -78,7 +79,7 @@ impl Habits {
         }
     }
 
-    /// As [`Habits::act`], but one bot after the other and all of them, so that the dice alone decide.
+    /// Like [`Habits::act`], but the bots act one at a time and none is skipped, so only the dice determine the result.
     pub(crate) async fn act_in_order(&self, bots: &[Slug], span: Duration, roll: &mut Roll) {
         let Ok(feeds) = FeedService::of(&self.runner, &self.world) else {
             return;
@@ -138,6 +139,7 @@ impl FeedService {
             // A bot that follows nobody yet browses by interest.
             posts = self.timeline(name, By::Interest, None, limit).await?.items;
         }
+
         let new = seen.lock().new_to(name, posts, self.rules.sees);
         let authors: Vec<_> = new.iter().map(|post| post.author.clone()).collect();
         let store = self.runner.store();
@@ -154,6 +156,7 @@ impl FeedService {
                     self.post(me, dice.event(), text, Some(post)).await?;
                 }
             }
+
             let before = followed.contains(&post.author);
             let after = self.rules.follows_after(dice, interest, before);
             if before != after {
@@ -209,7 +212,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn as_many_act_as_their_rate_says() {
+    fn the_number_of_bots_that_act_matches_their_rate() {
         let mut roll = Dice::new(7, Uuid::nil()).roll("habits");
         let tick = Duration::from_millis(250);
         // 20 bots, 36 times an hour each: 0.05 in a tick.

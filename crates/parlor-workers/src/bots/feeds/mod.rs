@@ -218,13 +218,14 @@ impl FeedService {
         let near = self.posts(followed, None, CANDIDATES_MAX).await?;
         let any = self.posts(PostFilter::All, None, CANDIDATES_MAX).await?;
         // A post in `any` by a followed author is also in `near`, which comes first.
-        let most = near.items.len() + any.items.len();
+        let capacity = near.items.len() + any.items.len();
         let near = near.items.into_iter().map(|post| (post, true));
         let any = any.items.into_iter().map(|post| (post, false));
-        let mut seen = HashSet::with_capacity(most);
+
+        let mut seen = HashSet::with_capacity(capacity);
         let now = self.runner.clock().now();
-        let mut posts = Vec::with_capacity(most);
-        let mut candidates = Vec::with_capacity(most);
+        let mut posts = Vec::with_capacity(capacity);
+        let mut candidates = Vec::with_capacity(capacity);
         let tastes = self.tastes_of(name);
         for (post, followed) in near.chain(any) {
             if post.author == *name || !seen.insert(post.original()) {
@@ -240,8 +241,9 @@ impl FeedService {
             });
             posts.push(Some(post));
         }
+
         let order = self.rules.timeline(&candidates, By::Interest);
-        let best = order.into_iter().filter_map(|place| posts[place].take());
+        let best = order.into_iter().filter_map(|index| posts[index].take());
         Ok(best.take(limit as usize).collect())
     }
 
@@ -259,6 +261,7 @@ impl FeedService {
         let before = now - span * (1 + USUAL_TIMES);
         // Include posts made at this very moment.
         let until = now + TimeDelta::seconds(1);
+
         let new = store.posted_words(world, since, until, COUNTED_MAX).await?;
         let usual = store
             .posted_words(world, before, since, COUNTED_MAX)
