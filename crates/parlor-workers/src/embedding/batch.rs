@@ -11,11 +11,11 @@ use parlor_ports::dialect::Embedder;
 use parlor_ports::past_lines::{LineEmbeddings, LineRange, TalkTablesKind};
 use std::sync::Arc;
 
-/// Texts in one request. Gemini takes 100.
+/// Maximum number of texts in one request. Gemini accepts 100.
 const BATCH_TEXTS: usize = 64;
-/// Of a longer line, the rest is found by its words only.
+/// Maximum number of passages embedded per line. The rest of a longer line can be found only by its words.
 const PASSAGES_MAX: usize = 32;
-/// What shows that a model works, when it has refused other texts.
+/// Sent to check that the model works at all, after it has refused other texts.
 const HARMLESS_TEXT: &str = "Good morning.";
 
 /// The embedding model of one world.
@@ -29,12 +29,12 @@ struct LineToEmbed {
     talk: ConversationId,
     order: u32,
     revision: u32,
-    /// Empty for a line that no model is to see.
+    /// Empty if the line must not be sent to a model.
     texts: Vec<String>,
 }
 
 impl<'a> WorldEmbedding<'a> {
-    /// `None` if there is no embedding model, or no character there for whom a language model speaks.
+    /// Returns `None` if there is no embedding model, or if no character in the world speaks through a language model.
     pub(super) fn of(runner: &'a StepRunner, world: &Slug) -> Option<Self> {
         let runtime = runner.runtime(world)?;
         let mut cast = runtime.engine.world().cast.iter();
@@ -54,7 +54,7 @@ impl<'a> WorldEmbedding<'a> {
         self.embedder.name()
     }
 
-    /// `count` is told how many lines each batch had.
+    /// Embeds the lines in `ranges` that lack embeddings. Calls `count` with the number of lines stored by each batch.
     pub(super) async fn embed(
         &self,
         kind: TalkTablesKind,
@@ -74,6 +74,7 @@ impl<'a> WorldEmbedding<'a> {
                     break;
                 };
                 range.through = oldest - 1;
+
                 let each = |&order| LineRange {
                     talk: range.talk,
                     after: order - 1,
@@ -91,13 +92,14 @@ impl<'a> WorldEmbedding<'a> {
                 }
             }
         }
+
         if !batch.is_empty() {
             count(self.store_batch(kind, batch).await?);
         }
         Ok(())
     }
 
-    /// The names of those who talk there.
+    /// Returns the names of the participants in a talk.
     async fn names(&self, kind: TalkTablesKind, talk: ConversationId) -> PortResult<Vec<Name>> {
         let store = self.runner.store();
         if kind == TalkTablesKind::Rooms {
@@ -108,6 +110,7 @@ impl<'a> WorldEmbedding<'a> {
                 .flat_map(|room| room.members);
             return Ok(members.map(|member| member.name).collect());
         }
+
         let Some(chat) = store.session(talk).await? else {
             return Ok(Vec::new());
         };
@@ -143,6 +146,7 @@ impl<'a> WorldEmbedding<'a> {
             Err(error) if !error.is_retryable() => self.ask_one_by_one(&lines).await?,
             asked => asked?,
         };
+
         let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
             (
                 LineEmbeddings {
@@ -159,7 +163,7 @@ impl<'a> WorldEmbedding<'a> {
             .await
     }
 
-    /// The packed embeddings of each line.
+    /// Requests embeddings from the model, and returns the packed embeddings of each line.
     async fn ask(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
         let texts: Vec<_> = lines.iter().flat_map(|line| line.texts.clone()).collect();
         let mut embeddings = match texts.is_empty() {
@@ -177,7 +181,8 @@ impl<'a> WorldEmbedding<'a> {
         Ok(lines.iter().map(pack).collect())
     }
 
-    /// A line that a working model refuses stays without, and holds up no other.
+    /// Requests each line separately, after checking that the model works. A line that the model refuses gets no
+    /// embedding, so that it does not block the others.
     async fn ask_one_by_one(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
         self.embedder
             .embed(&[HARMLESS_TEXT.to_owned()], None)

@@ -1,7 +1,8 @@
-//! Has lines embedded in the background, where the operator names a model for that.
+//! Embeds lines in the background, if the operator has configured an embedding model.
 //!
-//! Each process does so for the talks that it answers in. Old lines, and those that were missed, are found by a pass
-//! over a whole world, which one process makes at a time. What is done is in the store, so a kill loses one batch.
+//! Each process embeds the new lines of the talks in which it answers. Old and missed lines are found by a pass over a
+//! whole world, which only one process runs at a time. Progress is kept in the store, so a killed process loses at
+//! most one batch.
 
 mod batch;
 
@@ -21,17 +22,18 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// New lines are gathered for this long. After that, the latest answers get a moment to reach the store.
+/// How long new lines are collected before they are embedded.
 const GATHER_FOR: Duration = Duration::from_secs(1);
+/// How long the latest answers are then given to reach the store.
 const SETTLE_FOR: Duration = Duration::from_millis(200);
-/// The pause between passes that leave something undone. It doubles while they fail.
+/// The pause between passes that leave work undone. It doubles after each failure, up to [`PAUSE_MAX`].
 const PAUSE_MIN: Duration = Duration::from_secs(2);
 const PAUSE_MAX: Duration = Duration::from_secs(300);
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 const DROP_IDLE_EVERY: Duration = Duration::from_secs(60);
 const TALKS_AT_ONCE: u32 = 100;
 
-/// Also drops the indexes that nobody uses any more. `process` is this one's id.
+/// Embeds lines until cancelled, and also drops idle indexes from the cache. `process` is the id of this process.
 pub async fn run(runner: Arc<StepRunner>, process: Uuid, cancel: CancellationToken) {
     let role = EmbeddingRole {
         runner,
@@ -67,6 +69,7 @@ impl EmbeddingRole {
                     .or_default()
                     .push(lines.range);
             }
+
             sleep(SETTLE_FOR).await;
             for ((world, kind), ranges) in wanted {
                 if let Some(embedding) = WorldEmbedding::of(&self.runner, &world)
@@ -90,6 +93,7 @@ impl EmbeddingRole {
                 else {
                     continue;
                 };
+
                 let passed = self.pass(&embedding).await;
                 if let Err(error) = &passed {
                     has_failed = true;
@@ -99,6 +103,7 @@ impl EmbeddingRole {
                     self.done.lock().remove(world);
                 }
             }
+
             pause = if has_failed {
                 PAUSE_MAX.min(2 * pause)
             } else {
@@ -108,7 +113,7 @@ impl EmbeddingRole {
         }
     }
 
-    /// False if another process is at it.
+    /// Makes a pass over a world. Returns false if another process holds the lease for it.
     async fn pass(&self, embedding: &WorldEmbedding<'_>) -> PortResult<bool> {
         let term = LeaseTerm::EMBEDDING;
         let runner = &self.runner;
@@ -118,12 +123,14 @@ impl EmbeddingRole {
                 .store()
                 .lease_embedding(embedding.world(), self.process, expired_before, until)
         };
+
         if !runner.store().is_shared() {
             return self.embed_world(embedding).await.map(|()| true);
         }
         if !take(term.until(runner.clock().now())).await? {
             return Ok(false);
         }
+
         let lease = HeldLease::new(term);
         tokio::select! {
             done = self.embed_world(embedding) => done.map(|()| true),
@@ -138,11 +145,13 @@ impl EmbeddingRole {
         while let Some((_, page)) = talks.next_page().await? {
             total += page.iter().map(|(_, lines)| u64::from(*lines)).sum::<u64>();
         }
+
         let left = gauge!(metric::LINES_TO_EMBED, "world" => world.to_string());
         left.set(total as f64);
         if total == 0 {
             return Ok(());
         }
+
         tracing::info!(world.name = %world, model = embedding.model(), lines = total, "embedding old lines");
         let mut done = 0;
         let mut reported_at = Instant::now();
@@ -154,6 +163,7 @@ impl EmbeddingRole {
                 tracing::info!(world.name = %world, "{done} of {total} old lines are embedded");
             }
         };
+
         let mut talks = TalksToEmbed::new(&self.runner, embedding);
         while let Some((kind, page)) = talks.next_page().await? {
             let lacking = page.into_iter().filter(|(_, lines)| *lines > 0);
@@ -166,13 +176,14 @@ impl EmbeddingRole {
                 .collect();
             embedding.embed(kind, &ranges, &mut count).await?;
         }
+
         left.set(0.0);
         tracing::info!(world.name = %world, lines = total, "all old lines are embedded");
         Ok(())
     }
 }
 
-/// Goes through the chats of a world, and then its rooms.
+/// Iterates over the chats of a world and then over its rooms, one page at a time.
 struct TalksToEmbed<'a> {
     runner: &'a StepRunner,
     embedding: &'a WorldEmbedding<'a>,

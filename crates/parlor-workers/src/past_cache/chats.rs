@@ -1,4 +1,4 @@
-//! Follows a person's chats with a character.
+//! Keeps the index of a person's chats with a character up to date.
 
 use super::known_lines::{KnownLines, TalkUpdateNeeded};
 use parlor_model::ConversationId;
@@ -8,11 +8,12 @@ use parlor_ports::past_lines::{ChatProgress, ChatTotals, LineRange, TalkTablesKi
 use parlor_ports::store::Store;
 use std::collections::HashSet;
 
-/// A change is looked for in this many of the latest chats first.
+/// How many of the latest chats are checked for changes before all chats are listed.
 const LATEST_CHATS: u32 = 8;
 
 impl KnownLines {
-    /// Lists all chats only if the latest ones don't account for the store's totals.
+    /// Updates the index from the store. All chats are listed only if changes in the latest ones do not explain the
+    /// store's totals.
     pub(super) async fn refresh_chats(
         &mut self,
         store: &dyn Store,
@@ -29,6 +30,7 @@ impl KnownLines {
             let listed: HashSet<_> = chats.iter().map(|chat| chat.id).collect();
             gone.extend(self.chats.keys().filter(|id| !listed.contains(id)));
         }
+
         chats.retain(|chat| self.chats.get(&chat.id) != Some(chat));
         let dropped = gone.iter().map(|&talk| TalkUpdateNeeded {
             range: LineRange {
@@ -71,7 +73,7 @@ impl KnownLines {
         }
     }
 
-    /// What the totals are if these chats, and no others, have changed.
+    /// Computes the totals on the assumption that only these chats have changed.
     fn totals_with(&self, chats: &[ChatProgress]) -> ChatTotals {
         let mut totals = self.totals;
         for chat in chats {

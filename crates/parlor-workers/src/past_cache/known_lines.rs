@@ -1,4 +1,4 @@
-//! An index, and how far it has followed the store.
+//! An index of lines, together with the state of the store that it reflects.
 
 use super::reading::{PAST_LINES_MAX, latest_lines, pages};
 use metrics::counter;
@@ -16,9 +16,10 @@ use std::sync::Arc;
 /// An index that has grown beyond either of these is built again, from the latest lines.
 const SLOTS_MAX: usize = PAST_LINES_MAX / 4 * 5;
 const INDEX_BYTES_MAX: usize = 256 << 20;
-/// The latest lines are searched by meaning, as many as have this many dimensions together.
+/// Limits the embeddings in an index, at one byte per dimension. Only the latest lines that fit are searched by
+/// meaning.
 const EMBEDDING_BYTES_MAX: usize = 48 << 20;
-/// For how many talks one answer asks that their lines be embedded.
+/// Maximum number of ranges of lines that one answer queues for embedding.
 const ASKED_TALKS_MAX: usize = 64;
 
 #[derive(Clone)]
@@ -31,18 +32,18 @@ pub(crate) struct PastSnapshot {
 #[derive(Default)]
 pub(super) struct KnownLines {
     index: Arc<LineIndex>,
-    /// Those by which it has told painful lines.
+    /// The crisis phrases with which the indexed lines were classified.
     phrases: Option<Arc<CrisisHelp>>,
-    /// The model whose embeddings it has.
+    /// The model that produced the embeddings in the index.
     model: String,
     pub(super) chats: HashMap<ConversationId, ChatProgress>,
     pub(super) totals: ChatTotals,
     pub(super) room: Option<Arc<Room>>,
 }
 
-/// What is to be done about one talk.
+/// The update that the index needs for one talk.
 pub(super) struct TalkUpdateNeeded {
-    /// The lines to read. With `after` at 0 they take the place of all that the index has of the talk.
+    /// The lines to read. If `after` is 0, they replace all of the talk's lines in the index.
     pub(super) range: LineRange,
     pub(super) branched_from: Vec<ConversationId>,
 }
@@ -72,7 +73,8 @@ impl KnownLines {
         }
     }
 
-    /// `updates` has the latest talk first. If the store fails, nothing has changed.
+    /// Reads the lines that `updates` name, which must list the latest talk first. If the store fails, the index is
+    /// left unchanged.
     pub(super) async fn apply(
         &mut self,
         store: &dyn Store,
@@ -99,6 +101,7 @@ impl KnownLines {
         for (talk, line) in read {
             by_talk.entry(talk).or_default().push(line);
         }
+
         let mut new = Vec::new();
         for TalkUpdateNeeded {
             range,
@@ -117,7 +120,7 @@ impl KnownLines {
         index.append(&self.phrases.clone().unwrap_or_default(), new);
     }
 
-    /// Returns the latest ranges in which lines still lack theirs.
+    /// Loads missing embeddings from the store. Returns the latest ranges of lines for which the store has none either.
     pub(super) async fn read_embeddings(
         &mut self,
         store: &dyn Store,
@@ -128,6 +131,7 @@ impl KnownLines {
             Arc::make_mut(&mut self.index).drop_embeddings();
             model.clone_into(&mut self.model);
         }
+
         let wanted = self
             .index
             .without_embeddings(EMBEDDING_BYTES_MAX / dimensions.max(1));
@@ -156,13 +160,14 @@ impl KnownLines {
                 give the model in the setting 'embeddings' a name of its own"
             );
         }
+
         let mut ranges = as_ranges(wanted.into_iter().filter(|line| lacking.contains(line)));
         ranges.truncate(ASKED_TALKS_MAX);
         Ok(ranges)
     }
 }
 
-/// Joins lines that come one before the other.
+/// Merges consecutive lines of a talk into ranges.
 fn as_ranges(latest_first: impl Iterator<Item = (ConversationId, u32)>) -> Vec<LineRange> {
     let mut ranges: Vec<LineRange> = Vec::new();
     for (talk, order) in latest_first {
@@ -178,7 +183,7 @@ fn as_ranges(latest_first: impl Iterator<Item = (ConversationId, u32)>) -> Vec<L
     ranges
 }
 
-/// Keeps work on many lines off the threads that serve connections.
+/// Runs `work` on a blocking thread, so that work on many lines does not stall the threads that serve connections.
 pub(crate) async fn off_thread<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> PortResult<T> {

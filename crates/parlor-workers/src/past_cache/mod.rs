@@ -1,8 +1,8 @@
-//! The indexes of the talks that characters have lately recalled from: one for a person's chats with a character, and
-//! one for each room.
+//! A cache of indexes over the talks from which characters have recently recalled lines. There is one index for a
+//! person's chats with a character, and one for each room.
 //!
 //! An index is built from the store when it is first needed, and checked against the store before each use, so it is
-//! right whichever process has changed a talk. Only what has changed is read again. Nothing of it is stored.
+//! correct no matter which process has changed a talk. Only the changes are read again. Indexes are never stored.
 
 mod chats;
 mod known_lines;
@@ -27,9 +27,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex as AsyncMutex;
 
-/// Above this, the indexes that were used longest ago are dropped, down to three quarters of it.
+/// Above this size, the least recently used indexes are dropped until the cache is at three quarters of it.
 const CACHED_BYTES_MAX: usize = 160 << 20;
-/// What an index without lines takes.
+/// The size of an index that has no lines.
 const EMPTY_BYTES: usize = 2 << 10;
 /// An index that is not used for this long is dropped.
 const IDLE_MAX: Duration = Duration::from_secs(3_600);
@@ -48,7 +48,7 @@ pub(crate) struct PastSource {
 }
 
 impl PastSource {
-    /// Hold it briefly: while one is held, a change copies the whole index.
+    /// Returns the current index. Hold the snapshot only briefly: while it exists, any change copies the whole index.
     pub(crate) async fn snapshot(&self) -> PastSnapshot {
         self.known.lock().await.snapshot()
     }
@@ -80,7 +80,7 @@ struct CachedSource {
 }
 
 impl PastCache {
-    /// A person's chats with a character. `current` is one that has probably changed.
+    /// Returns the index of a person's chats with a character. `current` is a chat that has probably changed.
     pub(crate) async fn chats(
         &self,
         store: &Arc<dyn Store>,
@@ -101,7 +101,7 @@ impl PastCache {
         .await
     }
 
-    /// A room at this revision, or a later one.
+    /// Returns the index of a room, at this revision or a later one.
     pub(crate) async fn room(
         &self,
         store: &Arc<dyn Store>,
@@ -123,7 +123,7 @@ impl PastCache {
         .await
     }
 
-    /// Reads the embeddings that an index lacks, and asks for those that the store lacks too.
+    /// Loads the embeddings that an index lacks, and queues the lines for which the store has none either.
     pub(crate) async fn add_embeddings(
         &self,
         store: &Arc<dyn Store>,
@@ -141,7 +141,7 @@ impl PastCache {
                 range,
             });
         }
-        self.sources.lock().weigh(&source.key, known.bytes());
+        self.sources.lock().record_size(&source.key, known.bytes());
         Ok(())
     }
 
@@ -166,7 +166,8 @@ impl PastCache {
         PastSource { key, known }
     }
 
-    /// A task of its own finishes the reading even if the answer is given up, so the next one needn't begin again.
+    /// Runs `change` on its own task, so that it finishes even if the answer is cancelled and the next answer does not
+    /// have to start over.
     async fn update(
         &self,
         source: PastSource,
@@ -175,14 +176,14 @@ impl PastCache {
         let bytes = tokio::spawn(change).await;
         let bytes =
             bytes.map_err(|error| PortError::terminal("can't read past talks", error))??;
-        self.sources.lock().weigh(&source.key, bytes);
+        self.sources.lock().record_size(&source.key, bytes);
         Ok(source)
     }
 }
 
 impl CachedSources {
-    /// Notes the size of an index, and makes room for it.
-    fn weigh(&mut self, key: &PastKey, bytes: usize) {
+    /// Records the size of an index, and evicts other indexes if the cache is too large.
+    fn record_size(&mut self, key: &PastKey, bytes: usize) {
         if let Some(cached) = self.by_key.get_mut(key) {
             self.bytes -= std::mem::replace(&mut cached.bytes, EMPTY_BYTES + bytes);
             self.bytes += cached.bytes;
@@ -190,6 +191,7 @@ impl CachedSources {
         if self.bytes <= CACHED_BYTES_MAX {
             return;
         }
+
         let others = self.by_key.iter().filter(|(other, _)| *other != key);
         let mut by_age: Vec<_> = others
             .map(|(key, one)| (one.used_at, key.clone()))
@@ -210,13 +212,13 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn the_indexes_used_longest_ago_make_room_and_the_one_in_use_stays() {
+    fn least_recently_used_indexes_are_evicted_but_not_the_one_in_use() {
         let cache = PastCache::default();
         let key = |number| PastKey::Room(ConversationId(Uuid::from_u128(number)));
         let add = |number, bytes| {
             cache.source(key(number));
             let mut sources = cache.sources.lock();
-            sources.weigh(&key(number), bytes);
+            sources.record_size(&key(number), bytes);
             (0..5)
                 .filter(|one| sources.by_key.contains_key(&key(*one)))
                 .collect::<Vec<_>>()

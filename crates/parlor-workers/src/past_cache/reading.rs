@@ -13,7 +13,7 @@ pub(super) const PAST_LINES_MAX: usize = 150_000;
 const PAST_BYTES_MAX: usize = 32 << 20;
 const PAGE_LINES: u32 = 1_000;
 
-/// `ranges` has the latest talk first. Returns the oldest line first.
+/// Reads the latest lines of `ranges`, which must list the latest talk first. Returns the oldest line first.
 pub(super) async fn latest_lines(
     store: &dyn Store,
     kind: TalkTablesKind,
@@ -37,18 +37,18 @@ pub(super) async fn latest_lines(
     Ok(read.into_iter().rev().flatten().collect())
 }
 
-/// The ranges in their order, each from its end.
+/// Splits ranges into pages of [`PAGE_LINES`] lines. The ranges keep their order, and each is split from its end.
 pub(super) fn pages(ranges: &[LineRange]) -> Vec<Vec<LineRange>> {
     let mut pages: Vec<Vec<LineRange>> = Vec::new();
-    let mut room = 0;
+    let mut free = 0;
     for range in ranges {
         let mut through = range.through;
         while through > range.after {
-            if room == 0 {
+            if free == 0 {
                 pages.push(Vec::new());
-                room = PAGE_LINES;
+                free = PAGE_LINES;
             }
-            let after = range.after.max(through.saturating_sub(room));
+            let after = range.after.max(through.saturating_sub(free));
             if let Some(page) = pages.last_mut() {
                 page.push(LineRange {
                     after,
@@ -56,7 +56,7 @@ pub(super) fn pages(ranges: &[LineRange]) -> Vec<Vec<LineRange>> {
                     ..*range
                 });
             }
-            room -= through - after;
+            free -= through - after;
             through = after;
         }
     }

@@ -1,4 +1,4 @@
-//! Follows a room. Its index has every line, whoever heard it.
+//! Keeps the index of a room up to date. The index contains every line, regardless of who heard it.
 
 use super::known_lines::{KnownLines, TalkUpdateNeeded};
 use parlor_model::ConversationId;
@@ -24,6 +24,7 @@ impl KnownLines {
             *self = Self::default();
             return Ok(());
         };
+
         let known = self
             .room
             .as_ref()
@@ -43,7 +44,8 @@ impl KnownLines {
     }
 }
 
-/// Earlier lines change by an edit, when somebody is admitted to them, and when an account is deleted or taken over.
+/// Whether the room's earlier lines are unchanged. They change when a line is edited, when somebody is given access to
+/// them, and when an account is deleted or taken over.
 fn has_only_grown(before: &Room, now: &Room) -> bool {
     let is_there = |member: &RoomMember| {
         now.member(member.seat)

@@ -5,7 +5,7 @@ use parlor_model::{ConversationId, Slug};
 use parlor_ports::past_lines::{LineRange, TalkTablesKind};
 use std::collections::HashMap;
 
-/// What doesn't fit is asked for again when it is next missed.
+/// Maximum number of queued talks. A talk that does not fit is queued again when its embeddings are next needed.
 const TALKS_MAX: usize = 10_000;
 
 #[derive(Debug, Clone)]

@@ -16,7 +16,7 @@ pub const VERSION: u32 = 2;
 pub const ANGER_IS_AIMED: u32 = 2;
 /// Longest line that is read, in bytes: a header holds a world's files.
 const LINE_BYTES_MAX: u64 = 64 << 20;
-/// Most entries that are read.
+/// Maximum number of entries that are read.
 const ENTRIES_MAX: usize = 5_000_000;
 
 /// The first line: the world and the dice.
@@ -148,6 +148,7 @@ impl Recording {
             return Err(RecordingError::NoHeader("it is empty".to_owned()));
         }
         let header = header(&line)?;
+
         let mut whole_bytes = line.len() as u64;
         let mut entries = Vec::new();
         while next(&mut from, &mut line, entries.len() + 2)? {

@@ -49,7 +49,7 @@ pub enum ReplayError {
     SeveralMessages(String),
 }
 
-/// The recorded words, by message. As a dialect it speaks them again.
+/// The recorded words, by message. As a dialect, it returns those words instead of generating new ones.
 struct RecordedWords {
     lines: HashMap<MessageId, RecordedLine>,
     /// The first line of each conversation.
@@ -151,7 +151,7 @@ impl<'a> Player<'a> {
         for (n, entry) in self.recording.entries.iter().enumerate() {
             match &entry.what {
                 ChangeKind::Opened(conversation) => self.open(runner, clock, conversation).await?,
-                // One that a step closed is closed already.
+                // This has no effect if a step has already closed the conversation.
                 ChangeKind::Closed(closed) => {
                     let at = closed.ended_at.unwrap_or(closed.created_at);
                     runner.store().close_conversation(closed.id, at).await?;
@@ -167,6 +167,7 @@ impl<'a> Player<'a> {
                     }
                 }
             }
+
             self.show(runner, playback, &mut show).await?;
             let said = entry.what.said();
             if said.is_some_and(|said| playback.until == Some(said.message.id)) {
@@ -197,6 +198,7 @@ impl<'a> Player<'a> {
         if conversation.parent_id.is_some() {
             return Ok(());
         }
+
         clock.set(conversation.created_at);
         let runtime = runner.runtime(&conversation.world).ok_or_else(stranger)?;
         let given = self.given(conversation);
@@ -277,11 +279,13 @@ impl<'a> Player<'a> {
             now,
             then,
         };
+
         let mut changed_prompts = self.words.changed_prompts.lock();
         if let Some((_, digest)) = changed_prompts.drain(..).find(|(id, _)| *id == now.id) {
             let then = said.prompt.clone().unwrap_or_default();
             return Err(differs("the digest of its prompt", digest, then));
         }
+
         let json = json!(now);
         let recorded = json!(said.message);
         let fields = [

@@ -11,7 +11,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use tokio::sync::mpsc;
 
-/// Most lines that have been spoken but not yet recorded.
+/// Maximum number of lines that have been spoken but not yet recorded.
 const NOTES_MAX: usize = 100_000;
 
 /// Details of how a line was generated that the store does not keep.

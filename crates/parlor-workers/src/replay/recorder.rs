@@ -16,7 +16,7 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// How often the log is polled when this process commits nothing.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_EVERY: Duration = Duration::from_millis(100);
 /// Changes read in one go.
 const CHANGES_MAX: u32 = 512;
 
@@ -46,6 +46,7 @@ impl Recorder {
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let mut file = private::open(path, &mut options)?;
+
         let mut entries = Vec::new();
         if file.metadata()?.len() == 0 {
             let mut line = serde_json::to_vec(header).map_err(std::io::Error::from)?;
@@ -63,6 +64,7 @@ impl Recorder {
             file.seek(SeekFrom::End(0))?;
             entries = recording.entries;
         }
+
         let known = HashSet::from_iter(entries.iter().filter_map(|entry| entry.what.opened()));
         let end = entries.pop();
         Ok(Self {
@@ -117,6 +119,7 @@ impl Recorder {
             }
             self.last = Some(change.cursor);
         }
+
         let written = self.file.write_all(&lines);
         if let (Err(error), false) = (written, self.failed) {
             self.failed = true;
@@ -151,7 +154,7 @@ impl Recorder {
             tokio::select! {
                 () = cancel.cancelled() => {}
                 changed = commits.changed() => if changed.is_err() { return },
-                () = tokio::time::sleep(LOOK_EVERY) => {}
+                () = tokio::time::sleep(POLL_EVERY) => {}
             }
         }
     }
