@@ -70,7 +70,7 @@ struct PairLine {
     at: DateTime<Utc>,
     sentiment: f64,
     treatment: Option<Treatment>,
-    /// Said by the second of the pair.
+    /// True if the second of the pair said it to the first.
     is_back: bool,
 }
 
@@ -129,6 +129,7 @@ fn edges_of(
     for line in lines {
         let gap = line.at - before.replace(line.at).unwrap_or(line.at);
         affinity = affinity_after(affinity, gap, line.treatment, line.sentiment);
+
         let (from, to) = if line.is_back {
             (&pair.1, &pair.0)
         } else {

@@ -98,6 +98,7 @@ impl Engine {
                 scene.me.slug, self.world.name
             ));
         }
+
         let mut plan = Plan {
             dice: self.dice(scene),
             exchanges_max: None,
@@ -106,8 +107,9 @@ impl Engine {
         for mechanic in &self.mechanics {
             mechanic.decide(&self.world, scene, &mut plan);
         }
-        bound(&mut plan);
+        apply_exchange_limit(&mut plan);
         cards::add_lore(&mut plan);
+
         if plan.lines.is_empty() {
             Decision::Nothing
         } else {
@@ -151,6 +153,7 @@ impl Engine {
         let trace_id = scene.envelope.trace_id();
         let pace = scene.pace.unwrap_or(self.pace);
         let sends = &mut effects.sends;
+
         if message.kind == MessageKind::Line {
             for hearer in message.to.iter().filter_map(|name| self.world.named(name)) {
                 let envelope = Envelope::said(&self.world.name, &message, &hearer.slug, trace_id);
@@ -162,6 +165,7 @@ impl Engine {
                 });
             }
         }
+
         let mut said = SettledLine {
             message: &message,
             conversation: &line.conversation,
@@ -176,21 +180,16 @@ impl Engine {
         for mechanic in &self.mechanics {
             mechanic.said(&self.world, &mut said);
         }
+
         effects.messages.push(NewMessage {
             message,
             audience: audience.into(),
             latency: None,
         });
         if line.opens {
-            let mut opened = Conversation {
-                exchanges: line.exchange(),
-                created_at: now,
-                ..Arc::unwrap_or_clone(line.conversation)
-            };
-            if closes {
-                (opened.status, opened.ended_at) = (ConversationStatus::Closed, Some(now));
-            }
-            effects.opened.push(opened);
+            effects
+                .opened
+                .push(conversation_opened_by(line, closes, now));
         }
     }
 
@@ -234,6 +233,7 @@ impl Engine {
         if !conversation.is_active() || conversation.lines() > 0 {
             return Err(Decision::Nothing);
         }
+
         let greeting = || cards::greeting(scene, self.dice(scene));
         let to = conversation.others(&scene.me.name);
         let words = match text.map(str::to_owned).or_else(greeting) {
@@ -252,6 +252,7 @@ impl Engine {
         if !scene.conversation.is_active() || scene.conversation.lines() > heard.order {
             return Err(Decision::Nothing);
         }
+
         let to = scene.conversation.others(&scene.me.name);
         let words = WordSource::Prompt(Box::new(self.prompt(scene, Purpose::Reply, to.clone())));
         Ok(PlannedLine::new(scene, "reply", to, words))
@@ -278,7 +279,7 @@ fn heard(scene: &Scene) -> Result<&Message, Decision> {
 
 /// Drops the lines beyond the exchange limit and marks the last lines as such. If the first line is dropped, all
 /// are, because it carries their guard.
-fn bound(plan: &mut Plan) {
+fn apply_exchange_limit(plan: &mut Plan) {
     let Some(max) = plan.exchanges_max else {
         return;
     };
@@ -286,6 +287,7 @@ fn bound(plan: &mut Plan) {
         plan.lines.clear();
     }
     plan.lines.retain(|line| line.exchange() <= max);
+
     for line in &mut plan.lines {
         let last = line.is_last(Some(max));
         if let WordSource::Prompt(prompt) = &mut line.words {
@@ -307,6 +309,19 @@ fn guard_of(line: &PlannedLine, exchanges_max: Option<u32>, now: DateTime<Utc>) 
             close_at: line.is_last(exchanges_max).then_some(now),
         },
     }
+}
+
+/// The conversation that `line` opens, as it stands after that line.
+fn conversation_opened_by(line: PlannedLine, closes: bool, now: DateTime<Utc>) -> Conversation {
+    let mut opened = Conversation {
+        exchanges: line.exchange(),
+        created_at: now,
+        ..Arc::unwrap_or_clone(line.conversation)
+    };
+    if closes {
+        (opened.status, opened.ended_at) = (ConversationStatus::Closed, Some(now));
+    }
+    opened
 }
 
 /// Builds the message for a line, moving the lists of names out of it.

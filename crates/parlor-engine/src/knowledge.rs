@@ -14,7 +14,7 @@ pub enum TalkKind {
     Session,
     /// In a room, or as gossip from it.
     Room,
-    /// Nowhere: it is a fact, and its audience are its first witnesses.
+    /// Not said anywhere: the line stands for a fact, and its audience is the fact's first witnesses.
     Fact,
 }
 
@@ -43,7 +43,7 @@ impl WitnessedLine {
     }
 }
 
-/// Has each line without a cause pass on the first that its speaker had heard. The lines must be in order.
+/// Links each line that has no source to the first line that its speaker heard. The lines must be in order.
 pub fn link_to_sources(lines: &mut [WitnessedLine]) {
     let mut sources = HashMap::new();
     for line in lines {
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_has_it_from_the_first_who_told_them_also_where_clocks_disagree() {
+    fn a_witness_is_traced_to_their_first_source_even_if_clocks_disagree() {
         let mut lines = [
             line(4, 9, &["Eve", "Cy"], None),
             line(3, 4, &["Cy", "Di"], Some(2)),

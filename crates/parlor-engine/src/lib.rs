@@ -1,4 +1,4 @@
-//! The step, without its input and output: what an event means for the character that it reaches.
+//! The step without its I/O: what an event means for the character that it reaches.
 //!
 //! ```text
 //! event + scene ──▶ Engine::decide ──▶ Decision::Speak(plan) ──▶ (a dialect finds the words)

@@ -15,8 +15,8 @@
 //! kindness soothes a character but does not cheer it up, because a kind person may be sad ([`treated`],
 //! [`bond_treated`]).
 //!
-//! Few lines are aimed at anybody, so the affinity that is shown of two characters also grows a little with each
-//! pleasant line between them ([`affinity_after`]). That never reaches a prompt: what is said goes by treatment alone.
+//! Few lines are aimed at anybody, so the affinity that is displayed for two characters also grows a little with each
+//! pleasant line between them ([`affinity_after`]). That part never reaches a prompt, which depends on treatment alone.
 
 use crate::treatment::Treatment;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -117,8 +117,8 @@ pub fn bond_after(bond: f64, gap: TimeDelta, line: Option<Treatment>) -> f64 {
     next(faded, line, warmed)
 }
 
-/// The affinity after one more line, said `gap` after the previous one. A line that is aimed at nobody draws the two
-/// together by as much as it is pleasant; a sad one drives nobody apart.
+/// The affinity after one more line, said `gap` after the previous one. A line that is aimed at nobody raises it in
+/// proportion to how pleasant the line is; a sad line does not lower it.
 pub fn affinity_after(
     affinity: f64,
     gap: TimeDelta,
@@ -217,7 +217,7 @@ mod tests {
     const GRIEF: &str = "My grandmother died. It was terrible, I cried all night.";
 
     #[test]
-    fn who_knows_nothing_has_no_mood_and_no_bond() {
+    fn a_character_without_lines_of_its_own_has_no_mood_and_no_bond() {
         assert_eq!(mood("Ross", []), None);
         let about_others = [line("Joey", "Rachel", INSULT, 0)];
         assert_eq!(mood("Ross", &about_others), None);
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn bonds_are_told_apart_and_the_latest_comes_first() {
+    fn each_partner_has_a_separate_bond_and_the_latest_comes_first() {
         let lines = [
             line("Rachel", "Ross", INSULT, 30),
             line("Ross", "Joey", "You are a great friend.", 5),
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn one_insult_annoys_three_make_a_grudge_and_it_mends() {
+    fn one_insult_annoys_three_make_a_grudge_and_an_apology_soothes() {
         use Treatment::{Hostile, Kind, Polite};
         let feels = |lines: &[Option<Treatment>]| {
             let [mood, bond] = [treated(lines.to_vec()), bond_treated(lines.to_vec())];

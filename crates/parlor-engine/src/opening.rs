@@ -61,6 +61,7 @@ impl Engine {
         if request.message.as_deref().map(str::trim) == Some("") {
             return Err(OpeningError::EmptyMessage);
         }
+
         let conversation = Conversation {
             id: ConversationId::derive(key, self.world().name.as_str())
                 .scripted_if(request.scripted),
@@ -123,6 +124,7 @@ impl Engine {
             let picked = roll.pick(&free).ok_or(OpeningError::CastTooSmall);
             picked.map(|c| Arc::clone(c))
         };
+
         let from = match &request.from {
             Some(from) => from.clone(),
             None => other_than(request.to.as_ref())?,

@@ -27,8 +27,8 @@ pub struct Scene {
     pub pace: Option<Duration>,
     /// True if an external program speaks for `me`. It decides for itself when it has had enough.
     pub speaks_itself: bool,
-    /// False if the dialect of `me` has no use for its mood, its bonds, or how lines treat it. Prompts leave them out
-    /// then, which saves reading the lines.
+    /// False if the dialect of `me` does not use its mood, its bonds, or how lines treat it. Prompts then leave these
+    /// out, which saves analyzing the lines.
     pub shows_feelings: bool,
 }
 

@@ -76,6 +76,7 @@ impl Agenda {
         });
         let drawn = weighted_index(roll.unit() * weights.clone().sum::<f64>(), weights);
         let chosen = drawn.map_or(self.categories.last(), |index| self.categories.get(index))?;
+
         let at = roll.unit() * chosen.total;
         let index = chosen.topics.partition_point(|(_, up_to)| *up_to <= at);
         let (topic, _) = chosen.topics.get(index).or(chosen.topics.last())?;

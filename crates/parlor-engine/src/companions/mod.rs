@@ -1,5 +1,5 @@
-//! Conversations among a person's companions, decided whole: who takes part, about what, what each
-//! thinks, who says what sort of line, and what it does to moods and bonds.
+//! Conversations among a person's companions. Each is decided as a whole: who takes part, the topic, what each of them
+//! thinks, who says what kind of line, and how it changes moods and bonds.
 //!
 //! ```text
 //! household + agenda + dice ──▶ Generator::turn ──▶ HouseholdTurn { talk, changes, runaways, ties }

@@ -54,6 +54,7 @@ impl TalkScript<'_> {
             };
             return cue(next.unwrap_or(speaker), act, own);
         };
+
         let to = before.speaker;
         let Some(next) = next else {
             let tone = if self.conflict {
@@ -63,6 +64,7 @@ impl TalkScript<'_> {
             };
             return cue(to, SpeechAct::Closing, tone);
         };
+
         if before.act == SpeechAct::Question {
             return cue(to, SpeechAct::Answer, own);
         }

@@ -50,7 +50,7 @@ pub enum Skip {
     NoTopics,
     /// The rollout has not reached the person.
     NotRolledOut,
-    /// The first talk of new companions took this one's place.
+    /// The person's new companions have had their first conversation instead of this one.
     HadFirstTalk,
 }
 
@@ -139,6 +139,7 @@ impl Generator {
         let free: Vec<usize> = (0..companions.len()).filter(is_free).collect();
         let before = |index: usize| CompanionUpdate::of(index, &companions[index]);
         let mut after: Vec<_> = (0..companions.len()).map(before).collect();
+
         let mut ties = None;
         let mut talks = None;
         let talk = self.talk(agenda, household, &free, dice, now);
@@ -150,6 +151,7 @@ impl Generator {
             ties = self.ties_after(household, talk);
             talks = self.talks_after(household, talk, now);
         }
+
         self.meditate(&mut after, now);
         let runaways = self.runaways(&after, &free, dice);
         after.retain(|one| *one != before(one.companion) && !runaways.contains(&one.companion));
@@ -204,22 +206,16 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> Result<(PlannedTalk, Vec<ParticipantMood>), Skip> {
         let companions = &household.companions;
-        let mut roll = dice.roll("group");
-        let Some(size) = self.rules.group.size(free.len(), &mut roll) else {
-            return Err(if companions.len() < 2 {
-                Skip::TooFewCompanions
-            } else {
-                Skip::Meditating
-            });
-        };
-        let drawn = Group::draw(free.len(), size, &mut roll);
-        let indexes: Vec<usize> = drawn.into_iter().map(|at| free[at]).collect();
+        let indexes = self.draw_participants(companions.len(), free, dice)?;
+        let size = indexes.len();
         let taking_part: Vec<&Companion> = indexes.iter().map(|at| &companions[*at]).collect();
         let subject = self.subject(agenda, household, &taking_part, dice, now)?;
+
         let traits: Vec<Traits> = taking_part.iter().map(|c| self.traits(c)).collect();
         let opinions = self.opinions(household, &taking_part, &traits, &subject, dice);
         let side = |opinion: &f64| self.rules.opinion.side(*opinion);
         let sides: Vec<Side> = opinions.iter().map(side).collect();
+
         let mut feelings: Vec<ParticipantMood> = (0..size)
             .map(|at| ParticipantMood {
                 side: sides[at],
@@ -230,6 +226,7 @@ impl Generator {
             .collect();
         let mut roll = dice.roll("moods");
         let conflict = self.rules.moods.settle(&mut feelings, &mut roll);
+
         let voices: Vec<ScriptSpeaker> = (0..size)
             .map(|at| ScriptSpeaker {
                 side: sides[at],
@@ -256,6 +253,7 @@ impl Generator {
             again: &again,
         }
         .cues(&mut roll);
+
         let participants = (0..size).map(|at| Participant {
             companion: indexes[at],
             opinion: opinions[at],
@@ -274,6 +272,25 @@ impl Generator {
         Ok((talk, feelings))
     }
 
+    /// Draws the participants from the `free` companions, and returns their indexes in the household.
+    fn draw_participants(
+        &self,
+        household_size: usize,
+        free: &[usize],
+        dice: Dice,
+    ) -> Result<Vec<usize>, Skip> {
+        let mut roll = dice.roll("group");
+        let Some(size) = self.rules.group.size(free.len(), &mut roll) else {
+            return Err(if household_size < 2 {
+                Skip::TooFewCompanions
+            } else {
+                Skip::Meditating
+            });
+        };
+        let drawn = Group::draw(free.len(), size, &mut roll);
+        Ok(drawn.into_iter().map(|at| free[at]).collect())
+    }
+
     fn subject<'a>(
         &'a self,
         agenda: &'a Agenda,
@@ -289,6 +306,7 @@ impl Generator {
             about: About::Topic,
             coins: 0,
         };
+
         let event = self.rules.rare_events.as_ref();
         if let Some(event) = event.and_then(|events| events.draw(&mut dice.roll("rare event"))) {
             subject.coins = event.coins;
@@ -305,6 +323,7 @@ impl Generator {
             subject.about = About::Absence;
             return Ok(subject);
         }
+
         let mut roll = dice.roll("topic");
         let topic = agenda
             .draw(self, taking_part.iter().copied(), &mut roll)
@@ -334,6 +353,7 @@ impl Generator {
                     + self.lean(companion, subject.category)
             })
             .collect();
+
         let mut opinions = self.swayed(household, taking_part, &own);
         if let Some(synergy) = &self.rules.synergy {
             synergy.settle(&mut opinions, |at| taking_part[at].team_slot.is_some());

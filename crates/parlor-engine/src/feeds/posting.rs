@@ -94,6 +94,7 @@ impl Engine {
             created_at: now,
             ended_at: None,
         };
+
         let message = Message {
             id,
             conversation_id: feed.id,
@@ -111,6 +112,7 @@ impl Engine {
             fallback: false,
             created_at: now,
         };
+
         NewPost {
             feed,
             author: author.slug.clone(),

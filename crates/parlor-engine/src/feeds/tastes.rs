@@ -5,9 +5,10 @@ use parlor_model::{Dice, EventId, words};
 use std::cell::RefCell;
 use uuid::Uuid;
 
-/// Texts whose words a thread remembers; then it forgets all of them. Many readers weigh the same latest posts.
+/// Maximum number of texts whose words a thread caches; a full cache is cleared. The cache pays off because many
+/// readers rate the same recent posts.
 const TEXTS_MAX: usize = 16_384;
-/// A longer text is not remembered.
+/// Longer texts are not cached.
 const TEXT_BYTES_MAX: usize = 500;
 
 thread_local! {

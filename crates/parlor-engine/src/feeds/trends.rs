@@ -23,10 +23,13 @@ pub struct Trend {
     pub score: f64,
 }
 
-/// Up to `limit` subjects of `now` that stand out most against `usual` (both authors with their texts), strongest first,
-/// ties alphabetically. A text that names one of `topics` counts for that topic, any other for each of its words.
-/// Excluded are words that name no subject ("the", "twice"), single characters, the authors' names and whatever only
-/// one author used. Beside topics, a word must also come in more than one wording, which those of a stock phrase don't.
+/// Returns up to `limit` subjects that stand out most in `now` compared with `usual`, strongest first, with ties in
+/// alphabetical order. Both lists hold pairs of an author and a text. A text that names one of `topics` counts for that
+/// topic; any other text counts for each of its words.
+///
+/// Words that name no subject ("the", "twice"), single characters, the authors' names and subjects that only one author
+/// used are excluded. If any current text names a topic, a word must also appear in more than one wording, which
+/// excludes the words of stock phrases.
 ///
 /// A word that was in `b` of the `m` usual texts is expected in `e = n · b / m` of the `n` current texts. If it is
 /// in `o` of them, its score is `(o - e) / √(e + 1)`: Pearson's residual for a count, with one added so that a new
@@ -43,6 +46,7 @@ pub fn trends(
     let usual = WordCounts::of(usual, &topics);
     let has_topics = now.words.values().any(|said| said.is_topic);
     let ratio = f64::from(now.texts) / f64::from(usual.texts.max(1));
+
     let mut trends: Vec<Trend> = now
         .words
         .into_iter()
@@ -60,6 +64,7 @@ pub fn trends(
         })
         .filter(|trend| trend.score > 0.0)
         .collect();
+
     trends.sort_by(|one, other| {
         let strength = other.score.total_cmp(&one.score);
         strength.then_with(|| one.word.cmp(&other.word))
@@ -79,7 +84,7 @@ struct WordCount<'a> {
     texts: u32,
     by: HashMap<&'a Slug, u32>,
     is_topic: bool,
-    /// The word with its neighbours, in each way that it came.
+    /// Each distinct combination of the word and its neighbours.
     wordings: HashSet<String>,
 }
 
@@ -124,6 +129,7 @@ impl<'a> WordCounts<'a> {
                 self.words.entry(word).or_default().add(author);
             }
         }
+
         for sentence in text.split(['.', '!', '?']) {
             let mut words = folded_words(sentence);
             words.retain(|word| !authors.contains(word.as_str()));
@@ -184,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_more_than_usual_is_a_trend() {
+    fn a_word_used_more_than_usual_is_a_trend() {
         let usual = [
             ("ann", "The weather is fine"),
             ("bob", "weather again"),
@@ -224,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn a_topic_is_one_subject_and_a_stock_phrase_is_none() {
+    fn a_topic_counts_as_one_subject_and_stock_phrases_are_ignored() {
         let now = [
             ("ann", "Nobody warned me about messages that come twice."),
             ("bob", "Messages that come twice? Nobody minds."),
@@ -238,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn equals_come_in_the_order_of_the_alphabet() {
+    fn trends_with_equal_scores_are_sorted_alphabetically() {
         let now = [
             ("ann", "pear apple"),
             ("bob", "apple pear fig"),

@@ -61,14 +61,16 @@ impl Mechanic for Aside {
         if message.kind != MessageKind::Line || said.conversation.has(&commentator.name) {
             return;
         }
-        let is_apart = said.closes || message.parent_id.is_some();
+
+        let is_exempt = said.closes || message.parent_id.is_some();
         let chance = || {
             let roll = format!("{}/{}", Self::NAME, said.part);
             said.dice.chance(&roll, self.probability)
         };
-        if !self.all && (is_apart || !chance()) {
+        if !self.all && (is_exempt || !chance()) {
             return;
         }
+
         said.audience.push(commentator.name.clone());
         let envelope = Envelope::overheard(&world.name, message, &commentator.slug, said.trace_id);
         said.sends.push(OutboxRow {
@@ -87,6 +89,7 @@ impl Mechanic for Aside {
         if scene.me.slug.as_str() != self.by || (is_over && !self.all) {
             return;
         }
+
         let prompt = Prompt {
             order: 0,
             ..scene.prompt(world, Purpose::Aside, plan.dice)

@@ -245,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn whom_a_bot_picks_goes_by_the_rule() {
+    fn a_bot_picks_its_partner_by_the_configured_rule() {
         let others: Vec<_> = ["ann", "bob", "cid"]
             .map(|name| Arc::new(Character::new(slug(name), name)))
             .to_vec();
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_rate_is_the_same_whatever_the_step() {
+    fn a_rate_does_not_depend_on_the_length_of_a_tick() {
         let minute = Bots::chance_within(6.0, Duration::from_secs(60));
         let second = Bots::chance_within(6.0, Duration::from_secs(1));
         assert!((1.0 - (1.0 - second).powi(60) - minute).abs() < 1e-9);

@@ -86,6 +86,7 @@ impl Mechanic for Gossip {
         if rolled >= self.chance(1.0) || rolled >= self.chance(self.anger(heard)) {
             return;
         }
+
         let cast = world.public_cast();
         let strangers: Vec<_> = cast.filter(|c| !scene.conversation.has(&c.name)).collect();
         if let Some(confidant) = roll.pick(&strangers) {
@@ -111,6 +112,7 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
         created_at: parent.created_at,
         ended_at: None,
     };
+
     let quote = Quote {
         who: heard.from.clone(),
         text: heard.text.clone(),
@@ -122,6 +124,7 @@ fn side_thread(world: &World, scene: &Scene, heard: &Message, to: &str, dice: Di
         present: conversation.participants.clone(),
         ..scene.prompt(world, Purpose::Gossip(quote), dice)
     };
+
     PlannedLine {
         part: "gossip",
         conversation: Arc::new(conversation),

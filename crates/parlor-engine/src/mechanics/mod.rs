@@ -34,7 +34,7 @@ pub struct MechanicRegistration {
     build: BuildMechanic,
 }
 
-/// Reads a mechanic's settings, and gives the mechanic if it acts.
+/// Parses a mechanic's settings, and returns the mechanic if it acts in the step.
 type BuildMechanic = fn(&serde_json::Value) -> Result<Option<Box<dyn Mechanic>>, serde_json::Error>;
 
 /// Every mechanic, in the order in which they are called.

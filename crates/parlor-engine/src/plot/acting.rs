@@ -7,8 +7,8 @@ use parlor_model::plot::{ActionRule, WorldAction};
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-/// `allowed` is what the person's line narrows them to. A character that a person has made takes none, since its maker
-/// writes its instructions.
+/// Returns the actions that the character may take, restricted to `allowed` if the person's line came with such a
+/// list. A character that a person has created may take none, because its creator writes its instructions.
 pub(super) fn open_actions(
     mind: FactMind<'_>,
     allowed: Option<&[String]>,
@@ -22,6 +22,7 @@ pub(super) fn open_actions(
                 .first()
                 .is_some_and(|asker| asker.meets(&action.only_if))
     };
+
     mind.world
         .plot
         .actions

@@ -1,5 +1,5 @@
-//! Which fact a person's line asks for. The text of a secret that may not be told has no say in it, so guessing its
-//! words changes no answer.
+//! Determines which fact a person's line asks for. The text of a secret that may not be told is never matched, so
+//! guessing its words does not change the answer.
 
 use super::mind::{FactMind, KnownFact};
 use parlor_model::past_talks::{TermRun, TermSet, asks_something};
@@ -8,7 +8,7 @@ use parlor_model::prompt::PromptFactKind;
 use std::cmp::Reverse;
 use std::sync::{Arc, LazyLock};
 
-/// A person who knows a fact has told it with this share of its words.
+/// A person who knows a fact counts as telling it if their line contains this share of its words.
 const RETOLD_SHARE: f32 = 0.6;
 
 pub(super) fn phrases(list: &str) -> Vec<TermRun> {
@@ -21,14 +21,15 @@ static ANY_NEWS: LazyLock<Vec<TermRun>> = LazyLock::new(|| {
          any news, what's new, what is new, anything else, what else, see anything, hear anything, notice anything",
     )
 });
-/// One word in common is chance in a question about the speaker, unless it asks what they know.
+/// In a question about the character itself, one word shared with a fact is treated as a coincidence, unless the
+/// question asks what the character knows.
 static PERSONAL: LazyLock<Vec<TermRun>> = LazyLock::new(|| phrases("you, your"));
 static INQUIRING: LazyLock<Vec<TermRun>> =
     LazyLock::new(|| phrases("know, tell, see, seen, hear, heard, have, remember"));
 static QUESTION_WORDS: LazyLock<Vec<TermRun>> =
     LazyLock::new(|| phrases("who, what, where, when, why, how, which, tell me"));
 
-/// They ask, but say nothing of the subject.
+/// Words that mark a question but say nothing about its subject.
 static ASKING_WORDS: LazyLock<TermSet> =
     LazyLock::new(|| TermSet::of("tell know think say see hear remember like please"));
 
@@ -38,17 +39,17 @@ enum AskingWay {
     AnyNews,
     Words(usize),
     Phrase,
-    /// With a fact that the secret's condition names.
+    /// The line tells a fact that the secret's condition names.
     Confronting,
 }
 
-/// A person's line, read for what it tells and asks.
+/// A person's line, analyzed for what it tells and what it asks.
 pub(super) struct Inquiry {
     pub(super) terms: TermSet,
     run: TermRun,
     /// The fewest words that it must share with a fact.
     shared_min: usize,
-    /// What the person has been told, and tells in it.
+    /// A fact that the person has learned and repeats in this line.
     pub(super) retold: Option<Arc<Fact>>,
 }
 
@@ -58,12 +59,14 @@ impl Inquiry {
         let run = TermRun::of(text);
         let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
         let asks = asks_something(text) || has(&QUESTION_WORDS);
+
         let shares = mind
             .known_to_asker()
             .map(|fact| (fact.terms.share_in(&all_terms), fact));
         let retold = shares
             .filter(|(share, _)| *share >= RETOLD_SHARE)
             .max_by(|one, other| one.0.total_cmp(&other.0));
+
         let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
         Self {
             shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
@@ -81,7 +84,8 @@ impl Inquiry {
         }
     }
 
-    /// Of facts that are asked for equally, one that is news; then a secret, then the one with the longest phrase.
+    /// Returns the fact that the line asks for most clearly. Ties go to a fact that is news, then to a secret, then to
+    /// the fact with the longest matching phrase.
     pub(super) fn asked(
         &self,
         mind: FactMind<'_>,
@@ -99,6 +103,7 @@ impl Inquiry {
         let by_words = in_mind
             .iter()
             .filter_map(|known| Some((self.way_by_words(known, mind)?, known.clone())));
+
         let tellable = by_author
             .chain(by_words)
             .filter(|(_, known)| known.kind != PromptFactKind::Kept);
@@ -129,7 +134,8 @@ impl Inquiry {
 
     fn way_by_words(&self, known: &KnownFact, mind: FactMind<'_>) -> Option<AskingWay> {
         let fact = &known.fact;
-        // Who is told a fact confirms it if they have witnessed it, and is not reminded of another by chance.
+        // If the person tells a fact, only that fact can match, and only if the character has witnessed it. Other
+        // facts could match only by coincidence.
         if self
             .retold
             .as_ref()
@@ -137,6 +143,7 @@ impl Inquiry {
         {
             return None;
         }
+
         let shared = fact.terms.count_in(&self.terms);
         let is_new_secret = fact.is_secret() && !mind.is_known_to_all(fact.id);
         // A secret whose author has said how to ask for it doesn't slip out over one word.
@@ -148,6 +155,7 @@ impl Inquiry {
         if shared >= least {
             return Some(AskingWay::Words(shared));
         }
+
         let is_news = !fact.is_secret() && !mind.is_known_to_all(fact.id);
         (is_news && self.run.longest_of(&ANY_NEWS).is_some()).then_some(AskingWay::AnyNews)
     }

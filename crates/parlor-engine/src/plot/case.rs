@@ -5,12 +5,12 @@ use parlor_model::plot::CaseLine;
 use parlor_model::{ConversationId, FactId, Slug};
 use std::collections::{HashMap, HashSet};
 
-/// A fact was told while the person listened, or by them.
+/// An occasion on which the person heard or told a fact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FactHearing {
     pub talk: ConversationId,
     pub at: DateTime<Utc>,
-    /// `None`: a person.
+    /// The character who told it, or `None` if a person did.
     pub by: Option<Slug>,
     /// The other characters who heard it.
     pub before: Vec<Slug>,
@@ -26,10 +26,11 @@ pub struct PlayerCase {
 }
 
 impl PlayerCase {
-    /// Only the lines that the person heard count, and of a line and its copies only one.
+    /// Builds the case from the lines that the person heard. A line and its copies count once.
     pub fn of(mut lines: Vec<CaseLine>) -> Self {
         lines.retain(|found| found.line.audience.contains(&found.seat));
         lines.sort_by_key(|found| (found.line.at, found.line.order, found.talk));
+
         let mut case = Self::default();
         let mut seen = HashSet::new();
         for CaseLine { talk, line, .. } in &lines {
@@ -43,6 +44,7 @@ impl PlayerCase {
                 if !case.knows(telling.fact) {
                     case.learned.push(telling.fact);
                 }
+
                 let heard = telling
                     .before
                     .iter()

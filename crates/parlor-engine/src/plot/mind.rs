@@ -15,7 +15,7 @@ use parlor_model::{Character, FactId, Prompt, World};
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// A character who knows more has those in mind that the latest line recalls, and then the newest.
+/// Maximum number of facts in a prompt. Facts that are relevant to the latest line are preferred, then the newest.
 const IN_MIND_MAX: usize = 60;
 const RECALLED_MAX: usize = 20;
 
@@ -23,7 +23,7 @@ const RECALLED_MAX: usize = 20;
 #[derive(Debug, Clone, Default)]
 pub struct PlotListener {
     pub case: PlayerCase,
-    /// The character's bond with them; `None` where they bring the talk themselves, and could have made it up.
+    /// The character's bond with the person. `None` if the client supplies the history, which could be made up.
     pub trust: Option<f64>,
 }
 
@@ -72,16 +72,17 @@ pub struct FactMind<'a> {
     pub world: &'a World,
     pub posted: &'a FactBook,
     pub me: &'a Character,
-    /// The one who asks comes first. Empty in the world's own life.
+    /// The person who asks comes first. Empty when characters talk among themselves.
     pub listeners: &'a [PlotListener],
 }
 
 impl<'a> FactMind<'a> {
-    /// Adds what its speaker knows to a prompt of the world's own life.
+    /// Adds the facts that the speaker knows to a prompt for a conversation among characters.
     pub fn add_to_own_life(world: &World, posted: &FactBook, prompt: &mut Prompt) {
         if world.plot.facts.is_empty() && posted.is_empty() {
             return;
         }
+
         let mind = FactMind {
             world,
             posted,
@@ -128,7 +129,7 @@ impl<'a> FactMind<'a> {
         })
     }
 
-    /// False if nobody listens.
+    /// Whether `holds` is true for every listener. False if there are no listeners.
     fn all(self, holds: impl Fn(&PlotListener) -> bool) -> bool {
         !self.listeners.is_empty() && self.listeners.iter().all(holds)
     }
@@ -145,7 +146,7 @@ impl<'a> FactMind<'a> {
             .or_else(|| self.posted.get(id))
     }
 
-    /// What the one who asks has been told, the latest first.
+    /// The facts that the asking person has learned, latest first.
     pub(super) fn known_to_asker(self) -> impl Iterator<Item = &'a Arc<Fact>> {
         let learned = self
             .listeners
@@ -154,7 +155,8 @@ impl<'a> FactMind<'a> {
         learned.iter().rev().filter_map(move |id| self.fact(*id))
     }
 
-    /// Whether or not they may be told: the posted ones, latest first, and then those of the file.
+    /// The facts that the character has witnessed, whether or not it may tell them: the posted ones, latest first, and
+    /// then those in the world file.
     pub(super) fn witnessed(self) -> Vec<&'a Arc<Fact>> {
         let mut facts = self.posted.witnessed_by(self.me);
         facts.reverse();
@@ -162,11 +164,12 @@ impl<'a> FactMind<'a> {
         facts
     }
 
-    /// Most important first.
+    /// Selects the facts for the prompt, most important first.
     pub(super) fn in_mind(self, witnessed: &[&'a Arc<Fact>], cue: &RecallCue) -> Vec<KnownFact> {
         let books = [&self.world.plot.facts, self.posted];
         let mut recalled = FactBook::relevant(&books, cue, &|fact| self.kind_of(fact).is_some());
         recalled.truncate(RECALLED_MAX);
+
         let all = recalled
             .into_iter()
             .chain(witnessed.iter().copied())

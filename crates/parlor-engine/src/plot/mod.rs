@@ -1,4 +1,4 @@
-//! The rules of facts and actions, pure.
+//! The rules of facts and actions, as pure functions.
 //!
 //! ```text
 //! facts, each listener's case ─▶ mind ─▶ what the line asks for ─▶ prompt ─▶ words ─▶ outcome, stored with the line

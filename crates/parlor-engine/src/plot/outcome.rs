@@ -16,10 +16,10 @@ use std::sync::Arc;
 /// share of them.
 const SHARED_WORDS_MIN: usize = 3;
 const SHARE_MIN: f32 = 0.4;
-/// The most facts about which a model is asked after one reply.
+/// Maximum number of facts that a model is asked to confirm after one reply.
 const CANDIDATES_MAX: usize = 3;
 
-/// What was in the prompt.
+/// The facts that were in the prompt, kept to work out afterwards what the answer has told.
 #[derive(Debug, Clone)]
 pub struct PlotOutlook {
     pub(super) known: Vec<KnownFact>,
@@ -34,19 +34,19 @@ pub struct PlotOutlook {
 pub struct TellingScene {
     pub world: Arc<World>,
     pub talk: ConversationId,
-    /// Another for each version of the line.
+    /// The id of the turn, which differs for each version of the line.
     pub turn: MessageId,
     pub me: Arc<Character>,
     /// The characters who listen, and the speaker.
     pub characters: Vec<(SeatNumber, Arc<Character>)>,
     pub people: Vec<PlotListener>,
-    /// That the speaker passes on what they have told.
+    /// The probability that the speaker also passes a fact that they have told on to an absent character.
     pub gossip_chance: f64,
     pub dice: Dice,
 }
 
 impl PlotOutlook {
-    /// An answer that draws on what only these people may hear is kept from those who come later.
+    /// An answer that draws on facts that only these people may hear is hidden from people who join later.
     pub fn privacy(&self) -> Privacy {
         let is_earned = |known: &KnownFact| {
             matches!(
@@ -61,7 +61,7 @@ impl PlotOutlook {
         }
     }
 
-    /// `told` are the facts that the answer has told.
+    /// Returns the tellings and actions to store with the line. `told` lists the facts that the answer has told.
     pub fn outcome(&self, scene: &TellingScene, said: &Utterance, told: &[Arc<Fact>]) -> LinePlot {
         let by_person = self
             .retold
@@ -80,6 +80,7 @@ impl PlotOutlook {
             .chain(by_speaker)
             .chain(remark)
             .map(PlotMark::Telling);
+
         let actions = said
             .calls
             .iter()

@@ -7,7 +7,7 @@ use super::asking::phrases;
 use parlor_model::past_talks::TermRun;
 use std::sync::LazyLock;
 
-/// The most words that the object of a command has: "open | the big door".
+/// Maximum number of words in the object of a command: "open | the big door".
 const OBJECT_WORDS_MAX: usize = 3;
 const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '\n'];
 const CLAUSE_ENDS: [char; 2] = [',', ';'];
@@ -52,7 +52,7 @@ pub(super) fn is_mentioned(phrase: &TermRun, line: &str) -> bool {
 }
 
 /// True if a clause of the line is a command or a wish for the phrase: "Open the door", "I'll take a pie", "One pie,
-/// please". A request that the line takes back is none.
+/// please". A request that the line retracts does not count.
 pub(super) fn is_requested(phrase: &TermRun, line: &str) -> bool {
     let words = TermRun::of(line);
     let after = words
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_is_told_from_a_mention() {
+    fn a_request_is_distinguished_from_a_mention() {
         let requests = [
             ("pie", "one pie please"),
             ("pie", "Odda, a pie, please."),

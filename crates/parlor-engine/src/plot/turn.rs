@@ -12,7 +12,7 @@ use parlor_model::room::RoomLine;
 use parlor_model::{FactId, Prompt};
 use std::sync::Arc;
 
-/// So many of the latest things that have happened in a talk come before all other facts.
+/// This many of the latest narrated events in a talk take priority over all other facts.
 const FRESH_NARRATION: usize = 6;
 
 #[derive(Debug, Clone, Copy)]
@@ -20,19 +20,20 @@ pub struct PlotTurn<'a> {
     pub mind: FactMind<'a>,
     /// The person's line that is answered; `None` if the character goes on, or answers another character.
     pub said: Option<&'a str>,
-    /// What that line narrows the actions to.
+    /// The actions that are allowed in answer to that line; `None` allows all.
     pub allowed: Option<&'a [String]>,
-    /// Of this talk, oldest first.
+    /// The narrator's lines in this talk, oldest first.
     pub narration: &'a [RoomLine],
 }
 
 impl PlotTurn<'_> {
-    /// Returns what is needed to see, afterwards, what the answer has told and done.
+    /// Adds facts and actions to the prompt. Returns what is needed to work out afterwards what the answer has told.
     pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
         let mind = self.mind;
         let heard = prompt.heard().map_or("", |line| &line.text);
         let witnessed = mind.witnessed();
         let mut known = self.in_mind(&witnessed, heard);
+
         // Somebody in pain is answered with care, and not with a clue.
         let inquiry = self.said.filter(|_| !prompt.is_gentle());
         let inquiry = inquiry.map(|said| Inquiry::of(said, mind));
@@ -43,12 +44,13 @@ impl PlotTurn<'_> {
         known.retain(|other| Some(other.fact.id) != asked_id);
         known.splice(..0, asked.clone());
 
-        // A sad word does not keep a player from what they ask for, but nobody acts in a crisis.
+        // Sadness alone does not block an action that the player asks for, but a crisis does.
         let said = self.said.filter(|_| !prompt.crisis.is_mentioned());
         let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
         let rule = said.and_then(|said| rule_for(&actions, said));
         let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
         let words_of_rule = rule.and_then(|(_, rule)| rule.says.as_deref());
+
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known
                 .iter()
@@ -68,6 +70,7 @@ impl PlotTurn<'_> {
             }),
             actions,
         }));
+
         PlotOutlook {
             known,
             asked: asked_id,

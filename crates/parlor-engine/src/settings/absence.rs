@@ -60,7 +60,7 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn who_was_away_for_three_days_is_talked_about() {
+    fn companions_talk_about_an_owner_who_has_been_away_for_three_days() {
         let absence = Absence {
             chance: 1.0,
             ..Absence::default()

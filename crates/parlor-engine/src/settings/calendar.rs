@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn easter_is_where_the_calendar_has_it() {
+    fn easter_falls_on_the_known_dates() {
         let sundays = [
             "1961-04-02",
             "2000-04-23",
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn days_last_from_the_first_to_the_last() {
+    fn a_range_includes_its_first_and_last_day() {
         assert_eq!(length("10-31", "2027-10-31"), Some(1));
         assert_eq!(length("10-31", "2027-10-30"), None);
         assert_eq!(length("12-30..01-02", "2027-12-31"), Some(4));
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn some_days_move_and_some_come_once() {
+    fn days_can_be_relative_to_easter_or_fixed_to_one_year() {
         let long_weekend = "easter-2..easter+1";
         assert_eq!(length(long_weekend, "2027-03-26"), Some(4));
         assert_eq!(length(long_weekend, "2026-03-26"), None);
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_day_is_refused() {
+    fn invalid_days_are_rejected() {
         for text in ["", "mud", "13-01", "02-32", "easter+x", "10-31..", "10-31,"] {
             assert_eq!(Days::parse(text), None, "{text}");
         }

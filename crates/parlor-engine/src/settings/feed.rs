@@ -145,8 +145,8 @@ impl Feed {
     ///       + closeness · followed
     /// ```
     ///
-    /// That the first ten votes weigh as much as the next ninety is Reddit's rule for what is "hot"
-    /// (`_hot` in `r2/lib/db/_sorts.pyx` of reddit's published source); the other terms are plain.
+    /// The logarithm, by which the first ten votes weigh as much as the next ninety, is Reddit's rule for what is "hot"
+    /// (`_hot` in `r2/lib/db/_sorts.pyx` of reddit's published source).
     pub fn score(&self, post: &CandidatePost) -> f64 {
         let weights = &self.weights;
         let age_minutes = post.age_seconds.max(0.0) / 60.0;
@@ -234,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn the_recommender_adds_up_what_its_weights_say() {
+    fn the_score_of_a_post_is_the_weighted_sum_of_its_factors() {
         let feed = Feed {
             weights: RankingWeights {
                 recency: 2.0,
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeline_goes_by_time_or_by_interest() {
+    fn a_timeline_is_ordered_by_time_or_by_interest() {
         let feed = Feed::default();
         let post = |age_seconds, interest| CandidatePost {
             age_seconds,
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn who_loves_a_post_reacts_twice_as_often_and_who_hates_it_never() {
+    fn full_interest_doubles_reactions_and_full_dislike_prevents_them() {
         let feed = Feed {
             like: 0.2,
             reply: 0.1,
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_loved_is_followed_and_not_left() {
+    fn a_reader_follows_an_author_they_love_and_unfollows_one_they_hate() {
         let feed = Feed {
             follow: 0.5,
             unfollow: 0.5,
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn tastes_are_each_readers_own_and_stay() {
+    fn tastes_are_stable_and_differ_between_readers() {
         let texts = ["sandwiches", "the queue is long", "a consumer went away"];
         for text in texts {
             let of = |reader| interest(7, reader, text);

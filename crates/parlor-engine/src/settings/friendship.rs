@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bonds_grow_shrink_and_have_an_end() {
+    fn bonds_grow_and_shrink_within_their_limits() {
         let friendship = Friendship::default();
         assert_eq!(friendship.after(0, Some(true)), 6);
         assert_eq!(friendship.after(0, Some(false)), -9);
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn each_pair_has_one_bond_whoever_comes_first() {
+    fn each_pair_has_one_bond_in_either_order() {
         let mut ties = Vec::new();
         Friendship::put(&mut ties, 3, 1, 6);
         Friendship::put(&mut ties, 0, 2, -9);

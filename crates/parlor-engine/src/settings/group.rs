@@ -142,12 +142,12 @@ mod tests {
             seen[group.size(8, &mut roll).unwrap() - 2] += 1;
         }
         let expected = [400_000.0, 300_000.0, 200_000.0, 100_000.0];
-        // Three degrees of freedom: 16.27 is passed by chance once in a thousand times.
+        // With three degrees of freedom, 16.27 is exceeded by chance once in a thousand times.
         assert!(chi_squared(&seen, &expected) < 16.27, "{seen:?}");
     }
 
     #[test]
-    fn few_talk_all_together_and_one_not_at_all() {
+    fn a_group_needs_two_free_companions_and_never_exceeds_those_available() {
         let group = Group::default();
         let mut roll = roll(2);
         assert_eq!(group.size(0, &mut roll), None);
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn everybody_is_drawn_as_often() {
+    fn every_companion_is_drawn_equally_often() {
         let mut roll = roll(3);
         let mut seen = [0_u32; 8];
         for _ in 0..100_000 {
@@ -165,7 +165,7 @@ mod tests {
             assert_eq!(drawn.len(), 3);
             drawn.iter().for_each(|who| seen[*who] += 1);
         }
-        // Seven degrees of freedom; drawing without putting back only makes it smaller.
+        // Seven degrees of freedom. Drawing without replacement only makes the statistic smaller.
         assert!(chi_squared(&seen, &[37_500.0; 8]) < 24.32, "{seen:?}");
     }
 

@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_mends_a_mood_rung_by_rung() {
+    fn meditation_improves_a_mood_one_step_at_a_time() {
         let meditation = Meditation::default();
         assert_eq!(meditation.mended(Mood::Unhappy, 3), (Mood::Neutral, 2));
         assert_eq!(meditation.mended(Mood::Neutral, 0), (Mood::Happy, 0));

@@ -93,6 +93,7 @@ impl Moods {
             Side::Against => againsts <= fors,
             Side::Neutral => false,
         };
+
         let mut is_anyone_hurt = false;
         for feeling in feelings.iter_mut() {
             if feeling.mood == Mood::Unhappy {
@@ -106,6 +107,7 @@ impl Moods {
         if is_anyone_hurt {
             return;
         }
+
         let spared = feelings.iter_mut().filter(|feeling| loses(feeling.side));
         let anxious = spared.max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
         if let Some(feeling) = anxious {
@@ -158,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn one_against_many_is_no_conflict_yet() {
+    fn one_against_many_is_not_a_conflict() {
         let moods = Moods::default();
         let sides = |fors: usize, againsts: usize| {
             let sides = [vec![Side::For; fors], vec![Side::Against; againsts]].concat();
@@ -192,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn who_is_unhappy_already_gets_a_strike() {
+    fn a_conflict_gives_a_strike_to_those_who_are_already_unhappy() {
         let mut all = vec![
             feeling(Side::For, Mood::Unhappy, 1),
             feeling(Side::Against, Mood::Unhappy, 2),
@@ -205,12 +207,12 @@ mod tests {
     }
 
     #[test]
-    fn the_anxious_are_hurt_as_often_as_their_nature_says() {
+    fn the_chance_of_being_hurt_follows_neuroticism() {
         let moods = Moods::default();
         let mut roll = roll(4);
         let mut hurt = 0_u32;
         for _ in 0..100_000 {
-            // Somebody unhappy is there already, so nobody is hurt just to have one.
+            // One participant is already unhappy, so the rule that a conflict must hurt somebody does not apply.
             let mut all = vec![
                 feeling(Side::For, Mood::Unhappy, 0),
                 feeling(Side::For, Mood::Happy, 0),

@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_companion_stays_as_it_is_and_differs_from_the_next() {
+    fn traits_are_stable_and_differ_between_companions() {
         let nuance = Nuance::default();
         let of = |id: u128| nuance.of(&[0.5; 5], Uuid::from_u128(id));
         assert_eq!(of(1), of(1));

@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn opposites_oppose() {
+    fn only_for_and_against_oppose_each_other() {
         assert!(Side::For.opposes(Side::Against));
         assert!(!Side::For.opposes(Side::Neutral) && !Side::For.opposes(Side::For));
     }

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn each_week_has_topics_of_its_own_until_all_have_been_there() {
+    fn each_week_gets_different_topics_until_all_have_been_used() {
         let pool = Pool {
             at_once: Some(10),
             ..Pool::default()
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn topics_of_a_season_always_come_along() {
+    fn seasonal_topics_are_always_included() {
         let pool = Pool {
             at_once: Some(2),
             ..Pool::default()

@@ -57,7 +57,7 @@ impl Rooms {
     }
 }
 
-/// True if people can talk with a world's characters. Whoever may sit down with them in a room may chat with them too.
+/// True if people can talk with a world's characters. A world that has rooms also allows chats.
 pub fn has_talks(world: &World) -> bool {
     world.has_chat() || matches!(Rooms::of(world), Ok(Some(_)))
 }

@@ -161,8 +161,8 @@ mod tests {
         Dice::new(seed, Uuid::nil()).roll("test")
     }
 
-    /// The statistic for `hits` in `draws` of a chance; 10.83 is passed by chance once in a thousand
-    /// times.
+    /// The chi-squared statistic for `hits` in `draws` with this probability. It exceeds 10.83 by chance once in a
+    /// thousand times.
     fn chi_squared(hits: u32, draws: u32, chance: f64) -> f64 {
         let hits = f64::from(hits);
         let draws = f64::from(draws);
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_else_runs_away() {
+    fn only_an_unhappy_companion_with_enough_strikes_runs_away() {
         let runaway = Runaway::default();
         let mut roll = roll(2);
         for _ in 0..10_000 {

@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn seasons_of_a_world_join_those_that_are_known() {
+    fn a_world_can_add_seasons_and_override_the_built_in_ones() {
         let json =
             serde_json::json!({ "days": { "mud": "11-10..11-20", "summer": "12-01..02-28" } });
         let seasons: Seasons = serde_json::from_value(json).unwrap();

@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_team_moves_together_and_the_others_stay() {
+    fn only_the_opinions_of_team_members_converge() {
         let mut opinions = [0.8, -0.4, -0.9];
         let half = Synergy {
             pull: 0.5,
@@ -61,7 +61,7 @@ mod tests {
     }
 
     #[test]
-    fn one_alone_is_no_team() {
+    fn a_single_team_member_keeps_their_opinion() {
         let mut opinions = [0.8, -0.4];
         Synergy::default().settle(&mut opinions, |index| index == 0);
         assert_eq!(opinions, [0.8, -0.4]);

@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn each_who_likes_it_makes_a_topic_likelier() {
+    fn each_participant_who_likes_a_topic_makes_it_likelier() {
         let tastes = Tastes::default();
         assert_eq!(tastes.pull(0), 1.0);
         assert_eq!(tastes.pull(2), 2.25);

@@ -25,11 +25,13 @@ pub fn begin(
     let mut run = at_home(world, id, now);
     let places = starting_places(world, travel, &run, Dice::new(seed, id.0).roll("groups"));
     let groups = u32::try_from(places.len()).unwrap_or(u32::MAX);
+
     for (n, place) in (0..).zip(places) {
         let left = travel.max_moves.map(|max| share(max, groups, n));
         if left == Some(0) {
             break;
         }
+
         let event = EventId::derive(id.0, &format!("group {n}"));
         let made = Move {
             id: event,
@@ -72,6 +74,7 @@ fn starting_places<'w>(
         let people = people.get(&place.slug).copied().unwrap_or(0);
         (people / travel.group_max.max(1)).max(people.min(1))
     };
+
     let groups = usize::try_from(travel.groups).unwrap_or(usize::MAX);
     let mut starting_places = Vec::new();
     for round in 0.. {
@@ -111,7 +114,7 @@ mod tests {
     use super::share;
 
     #[test]
-    fn the_parts_make_up_the_whole() {
+    fn the_shares_add_up_to_the_whole() {
         for (whole, parts) in [(10, 3), (2, 5), (0, 4), (7, 7), (u32::MAX, 1000)] {
             let sum: u64 = (0..parts).map(|n| u64::from(share(whole, parts, n))).sum();
             assert_eq!(sum, u64::from(whole));

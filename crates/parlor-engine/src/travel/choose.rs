@@ -1,4 +1,4 @@
-//! Who goes, with whom, to where: by preference and dice.
+//! Chooses who travels, with whom, and where to, by preference and dice.
 
 use super::{Departure, Stop, is_home};
 use crate::settings::travel::Travel;
@@ -33,6 +33,7 @@ pub(super) fn choose(stop: &Stop<'_>, travel: &Travel) -> Option<Departure> {
     let (here, leader) = *people.get(first)?;
     let aim = destination(stop, travel, here, leader, &mut roll)?;
     let to = stop.way_to(&aim)?;
+
     let mut go = vec![leader.clone()];
     let group_max = stop.group_max(travel, &to);
     for (n, (here, other)) in people.iter().enumerate() {
@@ -84,6 +85,7 @@ fn destination(
     {
         return Some(home.clone());
     }
+
     let places = world.places.iter();
     let open: Vec<&Arc<Place>> = places
         .filter(|place| place.slug != stop.place.slug && is_open(place))

@@ -1,4 +1,4 @@
-//! The rules of journeys ([`crate::settings::travel`]), pure.
+//! The rules of journeys ([`crate::settings::travel`]), as pure functions.
 //!
 //! ```text
 //! arrival + place ──▶ decide ──▶ ArrivalOutcome::Send(departure) ──▶ (a dialect or a model tells what happens)
@@ -99,6 +99,7 @@ impl Stop<'_> {
         if !self.arrival.leads_on() || self.record.relieved || self.world.places.len() < 2 {
             return ArrivalOutcome::Stay;
         }
+
         let departure = self.pass_through().or_else(|| choose::choose(self, travel));
         departure.map_or(ArrivalOutcome::Wait, ArrivalOutcome::Send)
     }
@@ -193,6 +194,7 @@ impl Stop<'_> {
         let Some((departure, incident, by)) = departure else {
             return effects;
         };
+
         let on_the_way = |who: &Arc<Character>| {
             let here = self.record.here.iter().find(|here| here.slug == who.slug);
             let tired = here.map_or(0, |here| here.tired);
@@ -218,6 +220,7 @@ impl Stop<'_> {
             sent_at: now,
             arrived_at: None,
         };
+
         effects.sends.push(row(&made, pace));
         effects.moves.push(NewMove {
             made,

@@ -17,6 +17,7 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     if window == 0 {
         return text;
     }
+
     if let (Some(from), false) = (&arrival.from, arrival.characters.is_empty()) {
         let who = travellers(arrival);
         let _ = writeln!(
@@ -25,12 +26,14 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
             from.name, arrival.incident.text
         );
     }
+
     let others = recent.iter().filter(|made| made.id != arrival.id);
     let is_here = |made: &&Move| {
         let from = made.from.as_ref();
         from.is_some_and(|from| from.slug == arrival.to.slug)
     };
     let (here, elsewhere): (Vec<&Move>, Vec<&Move>) = others.partition(is_here);
+
     let here = latest(&here, window.min(SCENES_MAX));
     if !here.is_empty() {
         text.push_str("What happened here lately, the latest last:\n");
@@ -38,6 +41,7 @@ pub fn past(arrival: &Move, recent: &[Move], window: u32) -> String {
     for made in here {
         let _ = writeln!(text, "* {}", made.incident.text);
     }
+
     let left = SCENES_MAX.saturating_sub(here.len());
     let elsewhere = latest(&elsewhere, window.saturating_mul(ELSEWHERE).min(left));
     if !elsewhere.is_empty() {

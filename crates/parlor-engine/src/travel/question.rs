@@ -59,22 +59,47 @@ pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
         None => place.slug != stop.place.slug && stop.way_to(place).is_some(),
     };
     let open: Vec<_> = stop.world.places.iter().filter(open).collect();
+
     let people = stop.people();
     let mut here = format!("You are the mind of {}. Here are:\n", stop.place.name);
     for (found, character) in &people {
         describe(&mut here, stop, travel, found, character);
     }
+
+    let free: Vec<Name> = match &passing {
+        Some(passing) => names(&passing.go),
+        None => people.iter().map(|(_, c)| c.name.clone()).collect(),
+    };
+    TravelQuestion {
+        setting: setting(stop, travel),
+        here,
+        task: task(stop, travel, &open, passing.as_ref()),
+        schema: schema(travel),
+        people: free.into_iter().map(Into::into).collect(),
+        places: open.iter().map(|place| place.name.clone()).collect(),
+    }
+}
+
+/// The end of the question: the possible destinations, and what the model is to decide. `passing` is the departure of
+/// a group that is only passing through.
+fn task(
+    stop: &Stop<'_>,
+    travel: &Travel,
+    open: &[&Arc<Place>],
+    passing: Option<&Departure>,
+) -> String {
     let mut task = "Other places:\n".to_owned();
-    for place in &open {
+    for place in open {
         let way = way(stop, place);
         let _ = writeln!(task, "- {}: {}{way}", place.name, place.about);
     }
+
     let _ = write!(
         task,
         "Tell in one sentence of at most {SCENE_WORDS_MAX} words what happens here, and what comes \
          of it in a few words. Let it follow from what happened before, where that goes on. "
     );
-    let _ = match &passing {
+    let _ = match passing {
         Some(passing) => write!(
             task,
             "{} are only passing through: they go on together to {}.",
@@ -88,18 +113,7 @@ pub fn question_of(stop: &Stop<'_>, travel: &Travel) -> TravelQuestion {
             travel.group_max
         ),
     };
-    let free: Vec<Name> = match &passing {
-        Some(passing) => names(&passing.go),
-        None => people.iter().map(|(_, c)| c.name.clone()).collect(),
-    };
-    TravelQuestion {
-        setting: setting(stop, travel),
-        here,
-        task,
-        schema: schema(travel),
-        people: free.into_iter().map(Into::into).collect(),
-        places: open.iter().map(|place| place.name.clone()).collect(),
-    }
+    task
 }
 
 fn setting(stop: &Stop<'_>, travel: &Travel) -> String {
@@ -183,6 +197,7 @@ impl TravelChoice {
         let mut places = stop.world.places.iter();
         let aim = places.find(|place| place.name == self.to && place.slug != stop.place.slug)?;
         let to = stop.way_to(aim)?;
+
         let people = stop.people();
         let group_max = stop.group_max(travel, &to);
         let mut go: Vec<Arc<Character>> = Vec::with_capacity(self.go.len().min(group_max));
@@ -198,6 +213,7 @@ impl TravelChoice {
         if go.is_empty() {
             return None;
         }
+
         let incident = Incident {
             text: one_line(self.scene.clone()),
             took_part: names(&go),

@@ -110,6 +110,7 @@ impl Languages {
             let language = Language::new(&file, &mut vocabulary);
             languages.push(language.map_err(|error| format!("{name}: {error}"))?);
         }
+
         let mut beginnings = vec![0; vocabulary.len()];
         let mut endings = beginnings.clone();
         beginnings[LISTENER as usize] = u32::MAX;
@@ -163,6 +164,7 @@ impl Language {
             (&file.kind, treatment(Treatment::Kind), Scope::Clause),
             (&file.elsewhere, PatternMeaning::Elsewhere, Scope::Clause),
         ];
+
         let mut rules = Vec::new();
         let mut by_first_word: HashMap<WordId, Vec<usize>> = HashMap::new();
         for (patterns, meaning, scope) in parts {
@@ -181,6 +183,7 @@ impl Language {
                 });
             }
         }
+
         let mut phrases =
             |list: &[String]| PhraseSet::new(list.iter().map(String::as_str), vocabulary);
         let endings = rules.iter().filter(|rule| rule.pattern.is_open_before);

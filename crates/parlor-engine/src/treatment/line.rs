@@ -10,7 +10,7 @@ const BYTES_MAX: usize = 2_000;
 /// Maximum number of words in a name.
 const NAME_WORDS_MAX: usize = 3;
 
-/// They are passed over, so that "Mrs Pruitt" addresses whom "Pruitt" does.
+/// Titles are skipped, so that "Mrs Pruitt" addresses the same listener as "Pruitt".
 const TITLES: [&str; 4] = ["dr", "mr", "mrs", "ms"];
 
 /// The text between two commas or other punctuation marks.
@@ -40,6 +40,7 @@ impl TokenizedLine {
                 names.push(word.to_lowercase());
             }
         });
+
         let mut reader = Tokenizer {
             vocabulary,
             names,
@@ -63,7 +64,7 @@ struct Tokenizer<'a> {
     /// The words of the listener's name.
     names: Vec<String>,
     line: TokenizedLine,
-    /// The latest word in lower case, kept for its memory.
+    /// The latest word in lower case. It is a field so that its allocation is reused.
     lowered: String,
     begins_at: usize,
     sentence: usize,
@@ -87,6 +88,7 @@ impl Tokenizer<'_> {
                 } else {
                     self.lowered = word.to_lowercase();
                 }
+
                 let known = self.vocabulary.word(&self.lowered);
                 let is_name = known.is_none() && self.names.contains(&self.lowered);
                 let number = if is_name { Some(LISTENER) } else { known };
@@ -126,6 +128,7 @@ fn unquoted(text: &str) -> Cow<'_, str> {
     if !may_quote(text) {
         return Cow::Borrowed(text);
     }
+
     let mut own = String::with_capacity(text.len());
     let mut rest = text;
     let mut before = '\n';

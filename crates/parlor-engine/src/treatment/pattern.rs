@@ -71,7 +71,7 @@ type Phrase = Box<[WordId]>;
 pub(super) struct PhraseSet {
     /// Sorted.
     phrases: Vec<Phrase>,
-    /// The first word of each, side by side so that a search stays within a few lines of memory.
+    /// The first word of each phrase, stored contiguously so that a search touches only a few cache lines.
     first_words: Vec<WordId>,
 }
 
@@ -153,6 +153,7 @@ impl Pattern {
         let inner = text.trim();
         let (inner, is_open_before) = without(inner, inner.strip_prefix(".. "));
         let (inner, is_open_behind) = without(inner, inner.strip_suffix(" .."));
+
         let mut elements = Vec::new();
         for position in inner.split_whitespace() {
             let (position, may_repeat) = without(position, position.strip_suffix('*'));
@@ -174,6 +175,7 @@ impl Pattern {
                 may_repeat,
             });
         }
+
         if elements.iter().all(|element| element.may_be_missing) {
             return Err(format!("'{text}' fits everything"));
         }

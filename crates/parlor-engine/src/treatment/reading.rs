@@ -45,6 +45,7 @@ impl LineReading {
         let count = line.clauses.last().map_or(0, |clause| clause.sentence + 1);
         let mut sentences = vec![nothing; count];
         let mut findings = Vec::new();
+
         for clause in &line.clauses {
             let words = &line.words[clause.words.clone()];
             let sentence = &mut sentences[clause.sentence];
@@ -64,6 +65,7 @@ impl LineReading {
             sentence.is_understood &= is_understood;
             sentence.calls_others |= clause.may_be_name && !is_understood;
         }
+
         let found = findings.iter().fold(0, |bits, found| bits | found.language);
         let elsewhere = findings
             .iter()

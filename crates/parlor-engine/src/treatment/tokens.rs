@@ -1,4 +1,4 @@
-//! Cuts a text into words, and folds the ways to write one.
+//! Splits a text into words, and normalizes variant spellings.
 
 use std::borrow::Cow;
 use unicode_normalization::UnicodeNormalization;
@@ -26,6 +26,7 @@ pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
         } else {
             first.len_utf8()
         };
+
         let (piece, after) = rest.split_at(length);
         match first {
             _ if is_dense(first) => found(LineToken::Dense(piece)),

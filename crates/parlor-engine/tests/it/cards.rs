@@ -44,7 +44,7 @@ fn opened(stage: &mut Stage, from: &str, to: &str, key: u128) -> String {
 }
 
 #[test]
-fn the_greetings_of_a_card_open_conversations_and_a_seed_repeats() {
+fn a_card_opens_conversations_with_a_greeting_chosen_by_the_seed() {
     let greetings = |seed: u64| -> Vec<String> {
         let mut stage = stage(seed);
         (0..40)
@@ -65,7 +65,7 @@ fn the_greetings_of_a_card_open_conversations_and_a_seed_repeats() {
 }
 
 #[test]
-fn who_is_greeted_answers_and_has_no_greeting_of_their_own() {
+fn a_greeting_is_not_used_when_the_other_character_opens() {
     let mut stage = stage(7);
     let text = opened(&mut stage, "Ross", "Marla Quince", 1);
     assert!(

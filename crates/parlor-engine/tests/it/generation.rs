@@ -1,4 +1,4 @@
-//! Whole turns: what a run brings about for one person.
+//! Whole turns: the outcome of a run for one person.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::companions::{About, Agenda, Generator, HouseholdTurn, Skip};
@@ -123,7 +123,7 @@ fn the_same_dice_give_the_same_turn() {
 }
 
 #[test]
-fn the_alike_agree_and_opposites_fall_out() {
+fn similar_companions_agree_and_opposite_ones_quarrel() {
     let setting = Setting::new("");
     let household = adas_and_bos(Mood::Neutral, 0);
     let mut conflicts = 0;
@@ -163,7 +163,7 @@ fn the_alike_agree_and_opposites_fall_out() {
 }
 
 #[test]
-fn strikes_come_with_conflicts_and_lead_away() {
+fn conflicts_add_strikes_until_companions_run_away() {
     let setting = Setting::new("[mechanics.runaway]\nchance = 1.0\nstrikes = 3");
     let household = adas_and_bos(Mood::Unhappy, 2);
     let mut gone = 0;
@@ -221,7 +221,7 @@ fn lines_react_to_what_was_said() {
 }
 
 #[test]
-fn topics_have_their_season() {
+fn a_seasonal_topic_comes_up_only_in_its_season() {
     let household = adas_and_bos(Mood::Neutral, 0);
     let topics = |mechanics: &str, day: &str| {
         let world = world(mechanics);
@@ -244,7 +244,7 @@ fn topics_have_their_season() {
 }
 
 #[test]
-fn who_is_away_is_missed() {
+fn companions_miss_an_absent_owner() {
     let setting = Setting::new("[mechanics.absence]\nchance = 1.0\ntopics = [\"the empty chair\"]");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     household.seen_at = Some(now() - TimeDelta::days(3));
@@ -262,7 +262,7 @@ fn who_is_away_is_missed() {
 }
 
 #[test]
-fn who_meditates_mends_and_takes_no_part() {
+fn a_meditating_companion_recovers_and_does_not_take_part() {
     let setting = Setting::new("[mechanics.meditation]\n[mechanics.runaway]\nchance = 1.0");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     household.companions[4] = companion("bo", 4, Mood::Unhappy, 5);
@@ -283,7 +283,7 @@ fn who_meditates_mends_and_takes_no_part() {
 }
 
 #[test]
-fn who_has_too_few_is_skipped() {
+fn a_turn_is_skipped_without_two_free_companions_or_without_topics() {
     let setting = Setting::new("[mechanics.meditation]");
     let one = household(vec![companion("ada", 0, Mood::Neutral, 0)]);
     assert_eq!(setting.turn(&one, 1).talk, Err(Skip::TooFewCompanions));
@@ -329,7 +329,7 @@ fn bonds_follow_conversations_and_are_mentioned() {
 }
 
 #[test]
-fn that_they_talked_about_it_the_other_day_is_said_when_it_is_true() {
+fn companions_mention_an_earlier_conversation_only_if_it_happened() {
     let setting = Setting::new("[mechanics.friendship]");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let mut true_claims = 0;
@@ -364,7 +364,7 @@ fn that_they_talked_about_it_the_other_day_is_said_when_it_is_true() {
 }
 
 #[test]
-fn a_team_falls_out_less() {
+fn a_team_has_fewer_conflicts() {
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let conflicts = |setting: &Setting, household: &Household| {
         let talks = (0..1_000).map(|event| setting.turn(household, event).talk.unwrap());
@@ -380,7 +380,7 @@ fn a_team_falls_out_less() {
 }
 
 #[test]
-fn companions_of_people_are_not_for_everybody_to_see() {
+fn a_world_with_companions_must_require_signing_in() {
     let file = format!("[world]\nname = \"den\"\n[mechanics.group]\n{CAST}");
     let vocabulary = Vocabulary {
         mechanics: mechanics::vocabulary(),

@@ -1,4 +1,4 @@
-//! What a person is owed whose process was taken for dead.
+//! What a person has missed, and gets back, after their process was presumed dead.
 
 use crate::rooms::Table;
 use crate::stage::now;
@@ -13,7 +13,7 @@ use uuid::Uuid;
 const FROZEN: Uuid = Uuid::nil();
 const OTHER: Uuid = Uuid::max();
 
-/// Ann's process is taken for dead. Twin is to do as she does, and stays connected.
+/// Ann's process is presumed dead. Twin does whatever she does, but stays connected.
 fn table(seed: u64) -> Table {
     let mut table = Table::new(&json!({"gossip": 0.5}), &["Ann", "Bob", "Twin"], seed);
     table.room.state.joined_in = true;
@@ -81,7 +81,7 @@ proptest! {
 }
 
 #[test]
-fn nothing_is_owed_to_who_lost_their_seat_meanwhile() {
+fn a_lapse_is_dropped_when_the_person_loses_their_seat() {
     let mut table = table(7);
     let ann = table.seat("Ann");
     change(&mut table, |table| step(table, 0));
@@ -93,7 +93,7 @@ fn nothing_is_owed_to_who_lost_their_seat_meanwhile() {
 }
 
 #[test]
-fn who_had_stepped_away_on_a_killed_process_is_at_the_table_with_their_next_connection() {
+fn a_person_who_was_away_on_a_killed_process_is_present_after_reconnecting() {
     for later in [TimeDelta::minutes(1), TimeDelta::days(1)] {
         let mut table = table(7);
         let ann = table.seat("Ann");

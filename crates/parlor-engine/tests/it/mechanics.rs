@@ -53,7 +53,7 @@ proptest! {
     }
 
     #[test]
-    fn hearsay_carries_where_it_comes_from(seed: u64) {
+    fn gossip_records_its_chain_of_sources(seed: u64) {
         let mut stage = Stage::new(friends(0.6, 0.0), seed);
         stage.start("ross", "rachel", u128::from(seed));
         stage.run();
@@ -147,7 +147,7 @@ fn a_commentator_who_takes_part_makes_no_asides() {
 }
 
 #[test]
-fn nobody_overhears_what_is_said_behind_a_back() {
+fn nobody_overhears_a_side_thread() {
     let mut stage = Stage::new(friends(0.5, 1.0), 7);
     stage.start("ross", "chandler", 1);
     stage.run();
@@ -163,7 +163,7 @@ fn nobody_overhears_what_is_said_behind_a_back() {
 }
 
 #[test]
-fn who_comments_on_all_leaves_no_line_out() {
+fn a_commentator_with_all_set_remarks_on_every_line() {
     let world = world(
         &crate::stage::FRIENDS,
         json!({

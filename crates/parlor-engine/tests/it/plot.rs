@@ -84,8 +84,8 @@ fn ask(
     (*prompt.plot.unwrap(), outlook)
 }
 
-/// Somebody who has had this answer from Aino, who gossips whenever she may. Her model confirms the likeliest fact,
-/// if it is asked about any.
+/// A listener who has received this answer from Aino, who gossips whenever she may. If there are facts to confirm, her
+/// model confirms the likeliest.
 fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
     let talk = ConversationId(Uuid::nil());
     let me = world.find("aino").unwrap().clone();
@@ -150,7 +150,7 @@ fn a_secret_waits_until_everybody_who_listens_has_earned_it() {
 }
 
 #[test]
-fn small_talk_suggests_no_fact_and_only_what_is_no_secret_travels() {
+fn small_talk_tells_no_fact_and_secrets_do_not_spread_as_gossip() {
     let world = world(PLOT).unwrap();
     let question = "Where is the sluice key hidden?";
     assert!(
@@ -226,7 +226,7 @@ fn a_script_acts_when_it_is_asked_to_and_never_in_a_crisis() {
 }
 
 #[test]
-fn check_names_what_is_wrong_with_its_place() {
+fn check_reports_invalid_facts_and_actions_with_their_position() {
     let action = |rest: &str| format!("actions = [{{ name = 'go', description = 'Go.', {rest} }}]");
     let fact = |rest: &str| format!("facts = [{{ id = 'a', text = 'Rain.', {rest} }}]");
     for (plot, says) in [

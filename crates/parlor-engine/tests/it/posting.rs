@@ -17,7 +17,7 @@ fn named(engine: &Engine, name: &str) -> Arc<Character> {
     engine.world().named(name).unwrap().clone()
 }
 
-/// As a store gives it back.
+/// The post as a store would return it.
 fn stored(post: NewPost) -> Post {
     Post {
         author: post.author,
@@ -51,7 +51,7 @@ fn a_post_is_said_to_nobody_in_particular() {
 }
 
 #[test]
-fn who_passes_on_what_was_passed_on_credits_whoever_said_it() {
+fn a_repost_of_a_repost_credits_the_original_author() {
     let engine = engine();
     let original = soup(&engine);
     let joey = named(&engine, "Joey");

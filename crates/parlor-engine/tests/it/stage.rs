@@ -135,7 +135,7 @@ impl Stage {
         opened.conversation.id
     }
 
-    /// Runs until nothing is on its way.
+    /// Delivers events until the queue is empty.
     pub(crate) fn run(&mut self) {
         let mut steps = 0;
         while let Some(envelope) = self.queue.pop_front() {
@@ -145,7 +145,7 @@ impl Stage {
         }
     }
 
-    /// One event; true when it changed anything.
+    /// Delivers one event. Returns true if it changed anything.
     pub(crate) fn deliver(&mut self, envelope: &Arc<Envelope>) -> bool {
         let Some(scene) = self.scene(envelope) else {
             return false;

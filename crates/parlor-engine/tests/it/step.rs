@@ -72,7 +72,7 @@ fn a_conversation_with_its_gossip_is_one_trace() {
 }
 
 #[test]
-fn what_was_not_said_to_somebody_is_refused_with_the_reason() {
+fn a_line_delivered_to_the_wrong_character_is_refused_with_a_reason() {
     let mut stage = Stage::new(friends(0.0, 0.0), 7);
     stage.start("ross", "rachel", 1);
     let opening = stage.queue.pop_front().unwrap();
@@ -116,7 +116,7 @@ fn a_request_to_open_is_checked() {
 }
 
 #[test]
-fn a_partner_left_out_is_drawn_among_all_the_others() {
+fn an_unspecified_partner_is_drawn_evenly_from_the_others() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
     let mut seen = std::collections::BTreeMap::<parlor_model::Name, u32>::new();
     for key in 0..3000 {
@@ -171,7 +171,7 @@ fn a_mechanic_that_does_not_exist_is_an_error() {
 }
 
 #[test]
-fn an_unanswerable_plan_is_nothing() {
+fn the_last_line_is_delivered_but_not_answered() {
     let mut stage = Stage::new(
         world(&FRIENDS, json!({ "exchange_limit": { "max": 1 } })),
         7,
@@ -205,7 +205,7 @@ fn control_characters_of_a_caller_become_spaces() {
 }
 
 #[test]
-fn a_conversation_is_to_end_whose_hearer_has_left() {
+fn a_line_for_a_bot_that_has_left_is_unheard() {
     let bots = json!({ "bots": {} });
     let mut stage = Stage::new(world(&["Ross", "Rachel"], bots.clone()), 7);
     stage.start("ross", "rachel", 1);
@@ -216,7 +216,7 @@ fn a_conversation_is_to_end_whose_hearer_has_left() {
 }
 
 #[test]
-fn a_program_from_outside_says_itself_when_it_has_had_enough() {
+fn boredom_does_not_apply_to_an_external_bot() {
     let bored = json!({ "bots": { "bored": 1.0 } });
     let mut stage = Stage::new(world(&["Ross", "Rachel"], bored), 7);
     stage.start("ross", "rachel", 1);

@@ -1,5 +1,5 @@
-//! Journeys: nobody is in two places or in none, only who is there goes, and the same arrival decides
-//! the same way.
+//! Journeys: every character is in exactly one place, only those who are at a place can leave it, and the same arrival
+//! is always decided the same way.
 
 use crate::stage::{now, world_of};
 use parlor_engine::settings::travel::Travel;
@@ -238,7 +238,7 @@ impl Map {
         }
     }
 
-    /// Up to `steps` arrivals, every third of them twice. What is for a place that is down waits.
+    /// Handles up to `steps` arrivals, every third one twice. Arrivals for a place that is down stay in the queue.
     fn go(&mut self, steps: usize) {
         for n in 0..steps {
             self.relieve();
@@ -291,7 +291,7 @@ proptest! {
     }
 
     #[test]
-    fn what_a_model_names_is_held_against_who_is_there(seed: u64, names in prop::collection::vec("C[0-9]{1,2}|Gandalf", 0..8), to in "Tower|Library|Mordor|Hut") {
+    fn the_choice_of_a_model_is_checked_against_who_is_there(seed: u64, names in prop::collection::vec("C[0-9]{1,2}|Gandalf", 0..8), to in "Tower|Library|Mordor|Hut") {
         let map = Map::new(world(8), Travel::default(), seed);
         let arrival = map.queue[0].clone();
         let choice = TravelChoice { go: names, to: to.clone(), scene: "A toad escapes.".into(), consequence: "all run".into() };
@@ -315,7 +315,7 @@ fn a_place_that_is_down_stops_nobody_else() {
             max_moves: Some(MAX),
             ..Travel::default()
         };
-        let mut map = Map::new(without_ends(12), travel, seed.into());
+        let mut map = Map::new(without_capacities(12), travel, seed.into());
         map.go(seed as usize % 20);
         let down = map.world.places[seed as usize % PLACES.len()].slug.clone();
         map.down = vec![down.clone()];
@@ -372,8 +372,8 @@ fn while_all_other_places_are_down_a_group_waits_where_it_is() {
     assert!(map.made() > 0);
 }
 
-/// The world with places that hold any number.
-fn without_ends(size: usize) -> Arc<World> {
+/// The same world, but its places have no capacity limit.
+fn without_capacities(size: usize) -> Arc<World> {
     let mut world = (*world(size)).clone();
     for place in &mut world.places {
         Arc::make_mut(place).capacity = None;
@@ -383,7 +383,7 @@ fn without_ends(size: usize) -> Arc<World> {
 
 /// The same, but the only way to the Pitch is through the Hut.
 fn with_a_passage(size: usize) -> Arc<World> {
-    let mut world = (*without_ends(size)).clone();
+    let mut world = (*without_capacities(size)).clone();
     for place in &mut world.places {
         let place = Arc::make_mut(place);
         place.is_passage = place.name == "Hut";
@@ -393,7 +393,7 @@ fn with_a_passage(size: usize) -> Arc<World> {
 }
 
 #[test]
-fn who_goes_far_passes_the_place_on_the_way() {
+fn a_journey_to_a_distant_place_goes_through_its_passage() {
     let mut map = Map::new(with_a_passage(12), Travel::default(), 7);
     map.go(600);
     let all: Vec<&Move> = map.journeys.values().flatten().collect();
@@ -422,7 +422,7 @@ fn who_goes_far_passes_the_place_on_the_way() {
 }
 
 #[test]
-fn a_model_is_told_of_friends_of_what_happened_and_of_the_way() {
+fn the_question_to_a_model_includes_friends_history_and_routes() {
     let mut world = (*with_a_passage(8)).clone();
     world.memory.window = 2;
     let travel = Travel {
@@ -473,7 +473,7 @@ fn a_model_is_told_of_friends_of_what_happened_and_of_the_way() {
 }
 
 #[test]
-fn who_is_tired_goes_home() {
+fn a_tired_character_goes_home() {
     let mut map = Map::new(
         world(2),
         Travel {
@@ -530,7 +530,7 @@ fn friends_travel_together() {
 }
 
 #[test]
-fn a_scene_that_is_too_long_is_told_shorter() {
+fn a_scene_that_is_too_long_is_shortened() {
     let world = world(3);
     let departure = Departure {
         go: vec![world.cast[0].clone()],
@@ -578,7 +578,7 @@ fn told(map: &Map) -> String {
 }
 
 #[test]
-fn a_run_without_failures_is_what_it_has_always_been() {
+fn a_run_without_failures_matches_its_recorded_hash() {
     let mut map = Map::new(world(11), Travel::default(), 7);
     map.go(500);
     let told = told(&map);

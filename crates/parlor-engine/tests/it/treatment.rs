@@ -13,7 +13,7 @@ fn all_are(expected: Option<Treatment>, lines: &[&str]) {
 }
 
 #[test]
-fn who_is_sad_ill_or_afraid_treats_nobody_badly() {
+fn sadness_illness_and_fear_are_not_hostile() {
     all_are(
         None,
         &[
@@ -131,7 +131,7 @@ fn insults_threats_and_contempt_are_hostile() {
 }
 
 #[test]
-fn who_is_outraged_at_somebody_is_hostile() {
+fn outrage_at_the_listener_is_hostile() {
     all_are(
         Some(Hostile),
         &[
@@ -221,7 +221,7 @@ fn praise_and_affection_are_kind_thanks_and_apologies_polite() {
 }
 
 #[test]
-fn who_insults_and_praises_is_teasing() {
+fn an_insult_combined_with_praise_is_teasing() {
     all_are(
         None,
         &[
