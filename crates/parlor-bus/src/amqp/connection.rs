@@ -21,7 +21,7 @@ pub(super) struct AmqpConnection {
     pub(super) shared: SharedChannels,
     pub(super) lost: CancellationToken,
     /// Set once a channel number has turned out to be unusable; see [`AmqpConnection::channel`].
-    is_worn: AtomicBool,
+    has_unusable_numbers: AtomicBool,
     /// Set when the connection is given up for lack of usable channel numbers.
     is_used_up: AtomicBool,
     pub(super) publishing: Arc<Semaphore>,
@@ -49,7 +49,7 @@ impl AmqpConnection {
             ping_channel,
             shared: SharedChannels::default(),
             lost: CancellationToken::new(),
-            is_worn: AtomicBool::new(false),
+            has_unusable_numbers: AtomicBool::new(false),
             is_used_up: AtomicBool::new(false),
             publishing: Arc::new(Semaphore::new(PUBLISHERS_MAX)),
             idle: Mutex::default(),
@@ -67,12 +67,13 @@ impl AmqpConnection {
                 Err(error) if self.is_connected() => error,
                 opened => return opened,
             };
+
             if error.is_amqp_soft_error() {
-                self.is_worn.store(true, Ordering::Relaxed);
+                self.has_unusable_numbers.store(true, Ordering::Relaxed);
                 continue;
             }
             let is_full = matches!(error.kind(), ErrorKind::ChannelsLimitReached);
-            if is_full && self.is_worn.load(Ordering::Relaxed) {
+            if is_full && self.has_unusable_numbers.load(Ordering::Relaxed) {
                 self.is_used_up.store(true, Ordering::Relaxed);
                 self.give_up();
             }
@@ -91,6 +92,7 @@ impl AmqpConnection {
             .acquire_owned()
             .await
             .map_err(|_| fault::closed())?;
+
         let idle = self.idle.lock().pop();
         let channel = match idle.filter(|channel| channel.status().connected()) {
             Some(channel) => channel,

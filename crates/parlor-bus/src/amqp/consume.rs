@@ -28,8 +28,8 @@ use tokio::time::timeout;
 const STARTING_MAX: usize = 128;
 /// Initial backoff before retrying to consume.
 const PAUSE_MIN: Duration = Duration::from_millis(50);
-/// Consecutive refusals tolerated as bad luck: the queue may be being removed or recreated just then.
-const UNLUCKY_MAX: u32 = 2;
+/// How many consecutive refusals are tolerated before a stall is reported: the queue may be being removed or recreated.
+const REFUSALS_MAX: u32 = 2;
 /// How long the broker may take to start the consumers before the subscription is reported as stalled.
 const START_TIME_MAX: Duration = Duration::from_secs(10);
 
@@ -73,6 +73,7 @@ impl AmqpSubscription {
             settler,
             consuming: None,
         };
+
         let begun = match core.connection().await {
             Ok(connection) => subscription.begin(connection).await,
             Err(error) => Err(error),
@@ -89,10 +90,11 @@ impl AmqpSubscription {
     /// Consumes on this connection. A missing queue is declared again, once.
     async fn begin(&mut self, connection: Arc<AmqpConnection>) -> PortResult<()> {
         let core = Arc::clone(&self.settler.core);
-        self.leave_removed(&core);
+        self.drop_removed_inboxes(&core);
         if self.options.inboxes.is_empty() {
             return Ok(());
         }
+
         let mut begun = self.attempt(&core, &connection).await;
         if matches!(&begun, Err(error) if fault::code(error) == Some(NOT_FOUND)) {
             core.redeclare(&connection, &self.options.inboxes).await?;
@@ -106,6 +108,7 @@ impl AmqpSubscription {
             }
             self.refusal(&core, &error)
         })?;
+
         self.refused = 0;
         if core.stalled.clear(self.number) {
             tracing::info!(bus = "amqp", group = %self.options.group, "receiving messages again");
@@ -140,7 +143,7 @@ impl AmqpSubscription {
         let refusal = fault::consuming(&self.options.group, error);
         if fault::code(error).is_some() {
             self.refused += 1;
-            if self.refused > UNLUCKY_MAX {
+            if self.refused > REFUSALS_MAX {
                 core.stalled.note(self.number, refusal.clone());
             }
         }
@@ -148,7 +151,7 @@ impl AmqpSubscription {
     }
 
     /// Drops the inboxes that have been removed in the meantime.
-    fn leave_removed(&mut self, core: &AmqpState) {
+    fn drop_removed_inboxes(&mut self, core: &AmqpState) {
         let topologies = core.topologies.lock();
         let inboxes = &mut self.options.inboxes;
         inboxes.retain(|inbox| topologies.route(inbox).is_some());
@@ -198,6 +201,7 @@ impl Subscription for AmqpSubscription {
             let Some(consuming) = self.consuming.as_mut() else {
                 continue;
             };
+
             let closing = &self.settler.core.closing;
             let limit = usize::from(self.options.prefetch.max(1));
             let first = tokio::select! {
@@ -209,6 +213,7 @@ impl Subscription for AmqpSubscription {
                     consuming.items.next().await
                 } => item,
             };
+
             // No awaits from here on, so a cancelled call loses no deliveries.
             let max = max.clamp(1, limit);
             let (deliveries, ended) = consuming.gather(&self.settler, first, max, limit);
@@ -262,6 +267,7 @@ impl ChannelConsumer {
         let Some(channel) = channel.as_mut() else {
             return (deliveries, Some("no channel".to_owned()));
         };
+
         let mut item = first;
         loop {
             match item {
@@ -344,6 +350,7 @@ async fn consume_dedicated(
     channel
         .basic_qos(share, BasicQosOptions { global: false })
         .await?;
+
     let starting = options.inboxes.iter().enumerate().map(|(n, inbox)| {
         let tag = format!("{}.{epoch}.{n}", options.group);
         consume_inbox(channel.clone(), inbox.as_str().into(), tag)
@@ -355,6 +362,7 @@ async fn consume_dedicated(
         .collect()
         .await;
     let consumers = begun.into_iter().collect::<lapin::Result<Vec<_>>>()?;
+
     let consuming = ChannelConsumer {
         connection: Arc::clone(connection),
         epoch,

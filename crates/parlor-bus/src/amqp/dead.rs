@@ -26,6 +26,7 @@ pub(super) async fn list(
     let Some(mut browser) = DeadLetterBrowser::open(core, &connection, world).await? else {
         return Ok(letters);
     };
+
     while let Some(found) = browser.next().await? {
         // A quorum queue delivers requeued messages first, and in a different order.
         let was_requeued = returns(&found.message) > 0;
@@ -35,6 +36,7 @@ pub(super) async fn list(
         }
     }
     browser.close().await;
+
     letters.sort_by_key(|letter| letter.at);
     letters.truncate(limit);
     Ok(letters)
@@ -74,6 +76,7 @@ pub(super) async fn take_out(
     let Some(mut browser) = DeadLetterBrowser::open(core, &connection, world).await? else {
         return Ok(0);
     };
+
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
     let mut count = 0;
     while let Some(found) = browser.next().await? {
@@ -99,6 +102,7 @@ async fn replay(
         tracing::warn!(bus = "amqp", id = %found.id, "a dead letter is kept because it names no inbox");
         return Ok(false);
     };
+
     let message = found.message.with_headers(without_traces(&found.message));
     let outgoing = OutgoingMessage::to_queue(short(&mark.inbox), message);
     match publish::send(connection, &[outgoing]).await.pop() {

@@ -64,6 +64,7 @@ impl DeadMark {
                 at: message.text(AT).and_then(parse_time).unwrap_or(now),
             });
         }
+
         let AMQPValue::FieldArray(deaths) = message.header(BROKER_DEATH)? else {
             return None;
         };
@@ -71,6 +72,7 @@ impl DeadMark {
             return None;
         };
         let death = death.inner();
+
         let at = match death.get("time") {
             Some(AMQPValue::Timestamp(seconds)) => i64::try_from(*seconds).ok(),
             _ => None,

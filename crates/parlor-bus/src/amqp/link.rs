@@ -71,6 +71,7 @@ impl AmqpState {
             uri.vhost = "/".to_owned();
         }
         uri.query.heartbeat.get_or_insert(HEARTBEAT_S);
+
         let authority = &uri.authority;
         let address = format!(
             "{}://{}:{} (vhost {})",
@@ -106,13 +107,14 @@ impl AmqpState {
             let error = match timeout_at(deadline, self.connect()).await {
                 Ok(Ok(connection)) => break connection,
                 Ok(Err(error)) => error,
-                Err(_) => return Err(self.silent()),
+                Err(_) => return Err(self.timeout_error()),
             };
             if !error.is_retryable() || Instant::now() + backoff > deadline {
                 return Err(error);
             }
             self.pause(&mut backoff).await;
         };
+
         self.link
             .send_replace(ConnectionState::Up(Arc::clone(&connection)));
         tokio::spawn(supervise(Arc::clone(self), connection));
@@ -125,15 +127,15 @@ impl AmqpState {
         let connecting = Connection::connect_uri(self.uri.clone(), properties);
         let client = match timeout(CONNECT_MAX, connecting).await {
             Ok(connected) => connected.map_err(|e| fault::connecting(&self.address, &e))?,
-            Err(_) => return Err(self.silent()),
+            Err(_) => return Err(self.timeout_error()),
         };
         let ping_channel = timeout(CONNECT_MAX, client.create_channel()).await;
-        let ping_channel = ping_channel.map_err(|_| self.silent())?;
+        let ping_channel = ping_channel.map_err(|_| self.timeout_error())?;
         let ping_channel = ping_channel.map_err(|e| fault::connecting(&self.address, &e))?;
         Ok(Arc::new(AmqpConnection::new(client, ping_channel)))
     }
 
-    fn silent(&self) -> PortError {
+    fn timeout_error(&self) -> PortError {
         let context = format!("can't connect to RabbitMQ at {}", self.address);
         let seconds = CONNECT_MAX.as_secs();
         let why = format!("no answer within {seconds} s: check that it runs and is reachable");
@@ -174,6 +176,7 @@ impl AmqpState {
             () = self.closing.cancelled() => return Err(fault::closed()),
             found = wait => found,
         };
+
         match found.unwrap_or_else(|| self.link.borrow().clone()) {
             ConnectionState::Up(connection) => Ok(connection),
             ConnectionState::Down(reason) => {
@@ -205,6 +208,7 @@ impl AmqpState {
             if self.closing.is_cancelled() {
                 return None;
             }
+
             let attempt = async {
                 let connection = self.connect().await?;
                 self.claim_again(&connection).await?;
@@ -254,6 +258,7 @@ impl AmqpState {
         let ConnectionState::Up(connection) = link else {
             return;
         };
+
         let all = u32::try_from(PUBLISHERS_MAX).unwrap_or(u32::MAX);
         let idle = timeout(CONNECT_MAX, connection.publishing.acquire_many(all)).await;
         if idle.is_err() {
@@ -262,6 +267,7 @@ impl AmqpState {
                 "closing while something is still being published"
             );
         }
+
         let closing = timeout(CONNECT_MAX, connection.client.close(200, short("bye"))).await;
         if let Ok(Err(error)) = closing {
             tracing::debug!(bus = "amqp", %error, "the connection was gone already");
@@ -305,6 +311,7 @@ async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
             () = core.closing.cancelled() => return,
             reason = wait_for_loss(&connection) => reason,
         };
+
         tracing::warn!(bus = "amqp", address = %core.address, %reason, "connection lost");
         core.link.send_replace(ConnectionState::Down(reason.into()));
         connection.give_up();
@@ -312,6 +319,7 @@ async fn supervise(core: Arc<AmqpState>, mut connection: Arc<AmqpConnection>) {
         tokio::spawn(async move {
             let _ = timeout(CONNECT_MAX, connection.client.close(200, short("lost"))).await;
         });
+
         let Some(next) = core.reconnect().await else {
             return;
         };

@@ -114,6 +114,7 @@ impl<'a> DeadLetterBrowser<'a> {
         if self.held.len() >= HELD_MAX || self.held_bytes >= HELD_BYTES_MAX {
             self.renew_held().await?;
         }
+
         while self.left > 0 {
             self.left -= 1;
             let options = BasicGetOptions::default();
@@ -126,6 +127,7 @@ impl<'a> DeadLetterBrowser<'a> {
                 body: fetched.delivery.data.clone().into(),
             };
             let letter = UnackedLetter::new(message, fetched.delivery.delivery_tag);
+
             if self.is_known(&letter) {
                 self.stay = self.stay.saturating_sub(1);
                 self.acknowledge(letter.tag, false).await?;
@@ -209,6 +211,7 @@ impl<'a> DeadLetterBrowser<'a> {
         let Some(last) = self.held.last().map(|letter| letter.tag) else {
             return Ok(());
         };
+
         let mut names: HashMap<LetterKey, u32> = HashMap::new();
         for name in self.held.iter().filter_map(UnackedLetter::name) {
             *names.entry(name).or_default() += 1;
@@ -221,6 +224,7 @@ impl<'a> DeadLetterBrowser<'a> {
             OutgoingMessage::to_queue(self.queue.clone(), message)
         };
         let copies: Vec<_> = self.held.iter().map(copy).collect();
+
         for sent in publish::send(self.connection, &copies).await {
             match sent {
                 PublishResult::Confirmed => {}
@@ -230,6 +234,7 @@ impl<'a> DeadLetterBrowser<'a> {
                 }
             }
         }
+
         // Removed letters are already acknowledged.
         self.acknowledge(last, true).await?;
         for letter in self.held.drain(..) {

@@ -72,9 +72,9 @@ impl AmqpBus {
         Ok(Self { core })
     }
 
-    /// A channel for asking about inboxes. Each missing inbox costs a channel number, so one long list can use up a
-    /// connection; it then continues on the next.
-    async fn channel_to_ask(&self) -> PortResult<Channel> {
+    /// Opens a channel for inspecting inboxes. Each missing inbox uses up a channel number, so a long list can exhaust
+    /// a connection. This then waits for the connection that replaces it.
+    async fn inspection_channel(&self) -> PortResult<Channel> {
         loop {
             let connection = self.core.connection().await?;
             match connection.channel().await {
@@ -176,7 +176,7 @@ impl Bus for AmqpBus {
         for name in names {
             let asking = match channel.take() {
                 Some(channel) => channel,
-                None => self.channel_to_ask().await?,
+                None => self.inspection_channel().await?,
             };
             let queue = match topology::inspect(&asking, short(name)).await {
                 Ok(queue) => {

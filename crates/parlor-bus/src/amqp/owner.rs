@@ -42,6 +42,7 @@ pub(super) async fn claim(
             _ => Err(failed(error)),
         };
     }
+
     if store.passing {
         let options = QueueDeclareOptions::exclusive();
         let queue = channel.queue_declare(short(""), options, FieldTable::default());
@@ -70,6 +71,7 @@ pub(super) async fn ask(
     let kind = ExchangeKind::Fanout;
     let arguments = FieldTable::default();
     let there = channel.exchange_declare(short(mark), kind, options, arguments);
+
     match there.await {
         Ok(()) => claim(connection, mark, store).await,
         Err(error) if fault::code(&error) == Some(NOT_FOUND) => Ok(Ownership::Nobodys),

@@ -63,6 +63,7 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
     if routes.is_empty() {
         return results;
     }
+
     let encode = |(at, route): &(usize, Arc<QueueRoute>)| OutgoingMessage {
         exchange: route.exchange.clone(),
         key: route.key.clone(),
@@ -155,6 +156,7 @@ async fn send_part(
     for confirm in enqueue(publisher, part) {
         confirms.push(wait_for_broker(connection, confirm).await?);
     }
+
     let mut outcomes = Vec::with_capacity(part.len());
     // When the broker confirms several messages at once, the client library guesses which confirm a returned message
     // belongs to. Only the returned message itself identifies it reliably.
@@ -171,6 +173,7 @@ async fn send_part(
             returned.insert((unrouted.delivery.routing_key.clone(), id));
         }
     }
+
     if !returned.is_empty() {
         for (outcome, outgoing) in outcomes.iter_mut().zip(part) {
             let id = outgoing.message.properties.message_id().clone();

@@ -81,6 +81,7 @@ impl Tags {
         tags.sort_unstable();
         let floor = self.floor();
         let below = tags.partition_point(|tag| *tag < floor);
+
         let mut frames = Vec::with_capacity(tags.len() - below + 1);
         match below {
             0 => {}
@@ -183,6 +184,7 @@ impl AmqpSettler {
         let Some(channel) = channel.as_mut() else {
             return Vec::new();
         };
+
         let mut done = Vec::with_capacity(verdicts.len());
         let mut rejected = Vec::new();
         for (delivery, verdict) in verdicts {
@@ -224,6 +226,7 @@ impl AmqpSettler {
             }
             Err(error) => vec![PublishResult::Failed(error); tokens.len()],
         };
+
         let mut outcome = Ok(());
         let mut channel = self.channel.lock();
         for (DeliveryToken { epoch, tag, .. }, sent) in tokens.into_iter().zip(outcomes) {
@@ -269,14 +272,14 @@ mod tests {
     }
 
     #[test]
-    fn a_run_from_the_bottom_needs_one_frame() {
+    fn the_lowest_consecutive_tags_are_acknowledged_in_one_frame() {
         let mut tags = tags(&[1, 2, 3, 4]);
         assert_eq!(tags.acknowledge(vec![2, 1, 3]), [UpTo(3)]);
         assert_eq!(tags.acknowledge(vec![4]), [One(4)]);
     }
 
     #[test]
-    fn an_unsettled_one_is_never_covered() {
+    fn a_cumulative_ack_never_covers_an_unsettled_delivery() {
         let mut tags = tags(&[1, 2, 3, 4, 5]);
         assert_eq!(
             tags.acknowledge(vec![1, 2, 4, 5]),
@@ -286,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn one_that_was_not_taken_yet_is_never_covered() {
+    fn a_cumulative_ack_never_covers_a_delivery_that_was_not_handed_out() {
         let mut tags = tags(&[1, 2, 5, 6]);
         assert_eq!(
             tags.acknowledge(vec![1, 2, 5, 6]),

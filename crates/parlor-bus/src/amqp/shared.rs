@@ -81,6 +81,7 @@ impl SharedChannels {
         if let Some(shared) = free {
             return Ok(shared.slot());
         }
+
         let channel = new_channel.await?;
         let options = BasicQosOptions { global: false };
         channel.basic_qos(prefetch, options).await?;
@@ -118,6 +119,7 @@ impl ChannelSlot {
         });
         // The first poll puts the frame into the client's queue.
         let ended = (&mut ending).now_or_never();
+
         let requeuing = async move {
             match ended {
                 Some(ended) => ended?,

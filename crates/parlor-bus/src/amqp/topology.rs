@@ -127,6 +127,7 @@ fn routes(all: &[Topology]) -> HashMap<String, Arc<QueueRoute>> {
             }
         }
     }
+
     let mut routes = HashMap::new();
     for topology in all {
         let exchange = topology.exchange.as_str();
@@ -153,6 +154,7 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
     check_names(topology)?;
     let failed = |error| fault::declaring(topology.world.as_str(), &error);
     let channel = connection.channel().await.map_err(failed)?;
+
     if !topology.exchange.is_empty() {
         let options = ExchangeDeclareOptions {
             durable: true,
@@ -166,6 +168,7 @@ pub(super) async fn declare(connection: &AmqpConnection, topology: &Topology) ->
     let channel = declare_dead_letters(connection, channel, topology)
         .await
         .map_err(failed)?;
+
     let others = Mutex::new(None);
     stream::iter(topology.inboxes.iter().map(Ok))
         .try_for_each_concurrent(DECLARING_MAX, |binding| {
@@ -257,6 +260,7 @@ async fn declare_inbox(
     if topology.passing {
         arguments.insert(short("x-expires"), AMQPValue::LongUInt(FORGOTTEN_MS));
     }
+
     let queue = short(&binding.inbox);
     channel
         .queue_declare(queue.clone(), QueueDeclareOptions::durable(), arguments)
@@ -264,6 +268,7 @@ async fn declare_inbox(
     if topology.exchange.is_empty() {
         return Ok(());
     }
+
     let exchange = short(&topology.exchange);
     let key = short(&binding.key);
     let options = QueueBindOptions::default();
@@ -333,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_leads_elsewhere_too_is_not_used() {
+    fn a_key_that_matches_several_inboxes_is_not_used() {
         let by_name = (String::new(), "q-Ross".to_owned());
         let two = [("q-Ross", "Ross"), ("q-Joey", "Joey")];
         assert_eq!(way(ExchangeKind::Fanout, &two, "q-Ross"), by_name);
@@ -359,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn declaring_more_of_a_world_keeps_what_was_there() {
+    fn declaring_more_inboxes_keeps_the_earlier_ones() {
         let mut all = Topologies::default();
         all.remember(&topology(ExchangeKind::Direct, &[("q-Ross", "Ross")]));
         all.remember(&topology(ExchangeKind::Direct, &[("q-Joey", "Joey")]));

@@ -51,7 +51,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_greeting_tells_the_version() {
+    fn the_version_is_parsed_from_the_greeting() {
         let greeting = b"..\x08platformS\0\0\0\x06Erlang\x07versionS\0\0\0\x054.2.5..";
         assert_eq!(version_in(greeting).as_deref(), Some("4.2.5"));
         assert_eq!(version_in(&greeting[..greeting.len() - 4]), None);

@@ -178,6 +178,7 @@ impl Settler for EmbeddedState {
                 }
             }
         }
+
         let mut outcome = Ok(());
         for (world, delivery, reason) in dead {
             let token = delivery.token;
@@ -195,12 +196,14 @@ impl EmbeddedState {
             // Only envelopes can be published here.
             return Ok(());
         };
+
         let mut headers: Vec<_> = envelope
             .attributes()
             .into_iter()
             .map(|(name, value)| (name.to_owned(), value))
             .collect();
         headers.push(("traceparent".to_owned(), envelope.traceparent.to_string()));
+
         let now = self.clock.now();
         let letter = DeadLetter {
             id: dead_letter_id(&delivery.content).to_string(),

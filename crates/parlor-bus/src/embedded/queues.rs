@@ -70,7 +70,7 @@ pub(super) struct Queues {
 }
 
 impl Queues {
-    fn count(&mut self) -> u64 {
+    fn next_number(&mut self) -> u64 {
         self.counter += 1;
         self.counter
     }
@@ -99,6 +99,7 @@ impl Queues {
             let why = format!("world '{world}' has an inbox of that name: {remedy}");
             return Err(PortError::terminal(&context, why));
         }
+
         for binding in &topology.inboxes {
             if self.names.contains_key(binding.inbox.as_str()) {
                 continue;
@@ -150,6 +151,7 @@ impl Queues {
                 left.entry(attached.consumer).or_default().insert(at);
             }
         }
+
         for (consumer, left) in &left {
             if let Some(consumer) = self.consumers.get_mut(consumer) {
                 consumer.inboxes.retain(|inbox| !left.contains(inbox));
@@ -177,7 +179,8 @@ impl Queues {
             let why = format!("{WAITING_MAX} envelopes are already waiting: is anybody consuming?");
             return Err(PortError::retryable(&context, why));
         }
-        let seq = self.count();
+
+        let seq = self.next_number();
         self.waiting += 1;
         self.inboxes[inbox].waiting.push_back(QueuedEnvelope {
             seq,
@@ -214,7 +217,8 @@ impl Queues {
         }
         inboxes.sort_unstable();
         inboxes.dedup();
-        let id = self.count();
+
+        let id = self.next_number();
         let consumer = Consumer {
             inboxes: inboxes.clone(),
             prefetch: usize::from(prefetch.max(1)),
@@ -223,6 +227,7 @@ impl Queues {
             wake,
         };
         self.consumers.insert(id, consumer);
+
         for inbox in inboxes {
             // Nearly every inbox has one consumer, and there may be a million of them.
             self.inboxes[inbox].consumers.reserve_exact(1);
@@ -247,6 +252,7 @@ impl Queues {
                 .consumers
                 .retain(|attached| attached.consumer != id);
         }
+
         let mut back: Vec<_> = consumer.unsettled.into_values().collect();
         back.sort_unstable_by_key(|(_, waiting)| std::cmp::Reverse(waiting.seq));
         for (inbox, waiting) in back {
@@ -277,6 +283,7 @@ impl Queues {
             .prefetch
             .saturating_sub(consumer.unsettled.len())
             .min(max);
+
         let mut out = Vec::with_capacity(room.min(consumer.ready.len()));
         while out.len() < room {
             let Some(at) = consumer.ready.pop_front() else {
@@ -290,6 +297,7 @@ impl Queues {
             } else {
                 inbox.went_empty(id);
             }
+
             let Some(next) = next else { continue };
             inbox.unsettled += 1;
             self.waiting -= 1;
@@ -328,6 +336,7 @@ impl Queues {
         if full && !consumer.ready.is_empty() {
             consumer.wake.notify_one();
         }
+
         self.inboxes[inbox].unsettled -= 1;
         if again {
             self.put_back(inbox, waiting);

@@ -93,6 +93,7 @@ impl Bus for FaultyBus {
             self.publish_later(batch.to_vec());
             return vec![Ok(()); batch.len()];
         }
+
         let results = self.inner.publish(batch).await;
         let doubled = batch
             .iter()

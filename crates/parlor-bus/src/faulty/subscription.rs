@@ -53,6 +53,7 @@ impl FaultySubscription {
             held.hit
                 .is_none_or(|(kind, until)| until <= now || !link.is_on(kind))
         };
+
         let mut arrived = Vec::new();
         let mut lost = Vec::new();
         for HeldDelivery { delivery, hit } in self.held.extract_if(.., is_free).take(max) {
@@ -78,6 +79,7 @@ impl Subscription for FaultySubscription {
             if !arrived.is_empty() {
                 return Ok(arrived);
             }
+
             let is_slow = self.link.is_on(FaultKind::Slow);
             let most = if is_slow { 1 } else { max };
             let more = if self.held.is_empty() {

@@ -129,6 +129,7 @@ impl Assignments {
             let Some(held) = assigned.offsets.get_mut(offset) else {
                 continue;
             };
+
             held.out = true;
             self.out += 1;
             self.waiting_bytes -= held.record.bytes();

@@ -64,6 +64,7 @@ impl KafkaSettings {
         if brokers.split(',').any(|host| host.trim().is_empty()) || brokers.contains('/') {
             return Err(refused("it names no broker, or one of them is empty"));
         }
+
         let mut settings = Self {
             brokers: brokers.to_owned(),
             partitions: 1,
@@ -138,7 +139,7 @@ impl KafkaSettings {
             .set("topic.metadata.refresh.interval.ms", "30000")
             .set("topic.metadata.propagation.max.ms", "5000")
             .set("log_level", "3");
-        // An OpenSSL that is compiled in looks only in /usr/local/ssl.
+        // A statically linked OpenSSL looks for certificates only in /usr/local/ssl.
         if cfg!(feature = "kafka-tls") && !self.has_own_authorities() {
             config.set("ssl.ca.location", "probe");
         }
@@ -235,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_user_logs_in_by_sasl() {
+    fn credentials_in_the_url_enable_sasl() {
         let url = "kafka://harry:p%40ss@h:1?sasl.mechanism=OAUTHBEARER";
         let config = KafkaSettings::parse(url).unwrap().admin();
         assert_eq!(config.get("sasl.username"), Some("harry"));
@@ -245,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn tls_is_refused_with_a_word_where_it_was_not_built_in() {
+    fn tls_settings_are_refused_with_a_remedy_in_a_build_without_tls() {
         for setting in [
             "security.protocol=SSL",
             "security.protocol=sasl_ssl",
@@ -264,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_terminal_and_shows_no_value() {
+    fn an_invalid_url_is_a_terminal_error_that_shows_no_value() {
         for url in [
             "amqp://u:hunter2@h",
             "kafka://u:x?hunter2@h",

@@ -39,7 +39,7 @@ const PAUSES_MAX: usize = 50;
 /// How long in-flight work may take to finish when its partition moves to another member.
 const REVOKE_STEP: Duration = Duration::from_millis(50);
 const REVOKE_STEPS: usize = 20;
-/// The library may meet the same unreadable record many times a second.
+/// How often an unreadable record is logged. The library may report the same one many times a second.
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 
 /// State shared by the thread and the subscription, whose deliveries it settles.
@@ -78,6 +78,7 @@ impl KafkaSubscription {
             last: Mutex::new(Vec::new()),
             group: options.group.clone(),
         });
+
         let context = RebalanceListener(Arc::clone(&shared));
         let config = core.settings.consumer(&options.group);
         let consumer: BaseConsumer<RebalanceListener> = config
@@ -88,6 +89,7 @@ impl KafkaSubscription {
         consumer
             .subscribe(&names)
             .map_err(|error| fault::of(&context, &error))?;
+
         let (ended, end) = tokio::sync::oneshot::channel::<()>();
         let polling = Arc::clone(&shared);
         let runtime = Handle::current();
@@ -158,6 +160,7 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
         } else if paused && !is_full(shared, 2) {
             paused = !set_paused(consumer, false);
         }
+
         match consumer.poll(POLL) {
             None => {}
             Some(Ok(message)) => {
@@ -184,6 +187,7 @@ fn poll(shared: &ConsumerState, consumer: &BaseConsumer<RebalanceListener>, runt
                 }
             }
         }
+
         if committed.elapsed() >= COMMIT_EVERY {
             let commits = shared.assignments.lock().take_commits(None);
             commit(consumer, &commits, CommitMode::Async);
@@ -227,7 +231,7 @@ fn set_paused(consumer: &BaseConsumer<RebalanceListener>, paused: bool) -> bool 
     }
 }
 
-/// The library does not say in which partition it is.
+/// Logs an unreadable record. The library does not report its partition, so all assigned partitions are listed.
 fn report_unreadable(
     shared: &ConsumerState,
     consumer: &BaseConsumer<RebalanceListener>,
@@ -321,6 +325,7 @@ impl ConsumerContext for RebalanceListener {
         let revoked = partitions(list);
         let shared = &self.0;
         let lost = consumer.assignment_lost();
+
         let mut assignments = shared.assignments.lock();
         assignments.withhold(&revoked);
         for _ in 0..REVOKE_STEPS {
@@ -330,6 +335,7 @@ impl ConsumerContext for RebalanceListener {
             shared.progress.wait_for(&mut assignments, REVOKE_STEP);
         }
         let given_up = assignments.out_of(&revoked);
+
         assignments.commit_again();
         let mut commits = assignments.take_commits(Some(&revoked));
         // Commit an ended subscription's final offsets now: later they would undo the next member's commits.
@@ -343,6 +349,7 @@ impl ConsumerContext for RebalanceListener {
         if !lost {
             commit(consumer, &commits, CommitMode::Sync);
         }
+
         let group = &shared.group;
         tracing::debug!(
             bus = "kafka",
@@ -364,20 +371,23 @@ impl ConsumerContext for RebalanceListener {
             .map(|(topic, partition)| format!("{topic}/{partition}"))
             .collect();
         tracing::info!(bus = "kafka", group = %self.0.group, "has {} partitions now: {}", held.len(), held.join(" "));
+
         let Rebalance::Assign(list) = rebalance else {
             return;
         };
-        // The broker refuses commits during a rebalance, and the library does not report that of asynchronous ones.
-        // Every rebalance ends with an assignment, if only an empty one.
+        // The broker refuses commits during a rebalance, and the library does not report it if an asynchronous commit
+        // fails. So commit again here: every rebalance ends with an assignment, even if it is empty.
         self.0.assignments.lock().commit_again();
         let assigned = partitions(list);
         if assigned.is_empty() {
             return;
         }
+
         let asked = consumer.committed_offsets((*list).clone(), ANSWER_MAX);
         if let Err(error) = &asked {
             tracing::warn!(bus = "kafka", %error, "some records may be delivered twice");
         }
+
         let mut assignments = self.0.assignments.lock();
         if self.0.stop.is_cancelled() {
             return;

@@ -45,6 +45,7 @@ pub(super) async fn keep(
             .map(|(delivery, ..)| route(delivery))
             .collect()
     };
+
     let at = core.clock.now();
     let mut outgoing = Vec::with_capacity(rejected.len());
     for ((delivery, record, reason), topic) in rejected.into_iter().zip(&topics) {
@@ -53,6 +54,7 @@ pub(super) async fn keep(
         outgoing.push(OutgoingRecord { topic, record });
     }
     let mut sent = publish::send(core, outgoing).await.into_iter();
+
     let context = "can't keep a dead letter";
     let outcome = |topic: &Option<String>| match topic.as_ref().and_then(|_| sent.next()) {
         Some(sent) => sent.map_err(|error| PortError::retryable(context, error)),
@@ -78,6 +80,7 @@ fn marked(
         };
         reason.insert_str(0, "too long to be kept whole, only its beginning is: ");
     }
+
     reason.truncate(reason.floor_char_boundary(REASON_BYTES_MAX));
     let at = at.to_rfc3339_opts(SecondsFormat::Micros, true);
     let headers = &mut record.headers;
@@ -178,6 +181,7 @@ pub(super) async fn take_out(
     let _one_at_a_time = core.reading_dead_letters.lock().await;
     let wanted: HashSet<&str> = ids.iter().map(String::as_str).collect();
     let (topic, found) = load(core, world).await?;
+
     let mut count = 0;
     for found in found {
         if !wanted.is_empty() && !wanted.contains(found.id.as_str()) {
@@ -192,6 +196,7 @@ pub(super) async fn take_out(
             };
             send_one(core, &inbox, record).await?;
         }
+
         let tombstone = KafkaRecord {
             key: Some(found.key),
             ..KafkaRecord::default()

@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_passes_is_asked_again_and_nothing_else() {
+    fn only_transient_errors_are_retried() {
         let mut answers = vec![
             Ok(7),
             Err(KafkaError::OffsetFetch(Code::NotLeaderForPartition)),
@@ -148,8 +148,9 @@ mod tests {
         assert!(asked.is_err());
         assert_eq!(count, 1);
     }
+
     #[test]
-    fn a_topic_that_went_between_two_questions_is_looked_for_again() {
+    fn a_request_is_retried_if_a_topic_is_deleted_after_the_listing() {
         let mut answers = vec![
             Ok(7),
             Err(KafkaError::OffsetFetch(Code::UnknownTopicOrPartition)),

@@ -110,6 +110,7 @@ fn write(floor: i64, settled: &BTreeSet<i64>) -> String {
     if runs.is_empty() {
         return String::new();
     }
+
     let mut text = format!("{VERSION}{floor:x}");
     let mut at = floor;
     for (start, end) in runs {
@@ -170,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unsettled_one_is_never_covered() {
+    fn a_commit_never_covers_an_unsettled_record() {
         let mut offsets = received(&[10, 11, 12, 13]);
         assert_eq!(offsets.take_commit(), None, "nothing is new");
         offsets.settle(11);
@@ -188,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn offsets_that_are_missing_hold_nothing_up() {
+    fn gaps_between_offsets_do_not_block_a_commit() {
         let mut offsets = received(&[3, 7, 20]);
         offsets.settle(3);
         assert_eq!(offsets.take_commit().unwrap().0, 7);
@@ -198,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_comes_next_skips_what_is_settled() {
+    fn the_next_owner_skips_settled_records() {
         let mut first = received(&[0, 1, 2, 3, 4]);
         first.settle(1);
         first.settle(2);
@@ -222,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn metadata_stays_short_and_what_does_not_fit_comes_again() {
+    fn metadata_omits_the_offsets_that_exceed_its_size_limit() {
         let mut offsets = Offsets::new("");
         for offset in 0..20_000 {
             offsets.receive(offset, ());
@@ -238,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn somebody_elses_metadata_is_nothing() {
+    fn foreign_or_corrupt_metadata_is_ignored() {
         for text in [
             "",
             "hello",

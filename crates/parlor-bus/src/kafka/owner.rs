@@ -25,6 +25,7 @@ pub(super) async fn claim(
     if owner != Ownership::Nobodys || store.passing {
         return Ok(owner);
     }
+
     match topics::create_log(core, mark).await {
         Err(Code::TopicAuthorizationFailed | Code::ClusterAuthorizationFailed) => {
             let why = format!("the user may not create the topic '{mark}'");
@@ -33,6 +34,7 @@ pub(super) async fn claim(
         Err(code) => return Err(fault::of_code(WHAT, code)),
         Ok(()) => {}
     }
+
     write(core, mark, store.id.to_string().into_bytes()).await?;
     self::owner(core, mark, store).await
 }
@@ -57,6 +59,7 @@ pub(super) async fn owner(
         })?;
         Ok(owner)
     });
+
     let owner = match reading.await {
         Ok(owner) => owner,
         Err(error) if error.rdkafka_error_code() == Some(Code::TopicAuthorizationFailed) => {

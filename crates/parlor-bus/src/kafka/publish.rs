@@ -60,11 +60,13 @@ pub(super) async fn send(
     if let Err(error) = core.check_open() {
         return vec![Err(error); outgoing.len()];
     }
+
     let producer = core.producer();
     let waiting: Vec<_> = outgoing
         .iter()
         .map(|s| (s.topic, enqueue(&producer, s)))
         .collect();
+
     let mut results = Vec::with_capacity(waiting.len());
     let mut missing = HashSet::new();
     for (topic, waiting) in waiting {
@@ -89,6 +91,7 @@ pub(super) async fn send(
             fault::of(&format!("can't send to topic '{topic}'"), &error)
         }));
     }
+
     if results.iter().any(Result::is_err) {
         core.replace(&producer);
     }
@@ -136,7 +139,7 @@ mod tests {
 
     /// The library's mock broker answers like a real one that has lost track of its producers.
     #[tokio::test]
-    async fn a_producer_that_gave_up_for_good_is_replaced() {
+    async fn a_producer_is_replaced_after_a_fatal_error() {
         let broker = MockCluster::new(1).unwrap();
         broker.create_topic("q.ross", 1, 1).unwrap();
         let url = format!("kafka://{}", broker.bootstrap_servers());

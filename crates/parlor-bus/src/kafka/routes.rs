@@ -40,6 +40,7 @@ impl Topics {
             };
             self.routes.insert(binding.inbox.clone(), route);
         }
+
         match self.worlds.get_mut(&topology.world) {
             Some(known) => {
                 let had: HashSet<&str> = known.inboxes.iter().map(|b| b.inbox.as_str()).collect();

@@ -23,9 +23,11 @@ pub(super) fn scan(
     if low >= end {
         return Ok(());
     }
+
     let mut list = TopicPartitionList::new();
     list.add_partition_offset(topic, 0, Offset::Offset(low))?;
     reader.assign(&list)?;
+
     loop {
         let message = match reader.poll(ANSWER_MAX) {
             None => return Err(KafkaError::MessageConsumption(Code::OperationTimedOut)),

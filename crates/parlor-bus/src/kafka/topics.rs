@@ -28,6 +28,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
     for name in &names {
         check_name(&context, name)?;
     }
+
     let partitions = core.settings.partitions;
     let replication = core.settings.replication;
     let options = options();
@@ -62,6 +63,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
             }
         }
     }
+
     if !missing.is_empty() {
         let why = format!(
             "the user can neither see nor create {}: create them, and allow it Read, Write and Describe \
@@ -74,7 +76,7 @@ pub(super) async fn declare(core: &KafkaState, topology: &Topology) -> PortResul
     Ok(())
 }
 
-/// Kafka checks the right before it looks for the topic, so this says nothing about whether it exists.
+/// Whether permission was denied. Kafka checks that before it looks for the topic, so the topic may or may not exist.
 fn is_forbidden(code: Code) -> bool {
     matches!(
         code,
@@ -82,7 +84,7 @@ fn is_forbidden(code: Code) -> bool {
     )
 }
 
-/// False also if the user may not see it.
+/// Whether a topic exists. Also returns false if the user is not allowed to see it.
 async fn exists(core: &KafkaState, name: &str) -> Result<bool, Code> {
     let inspector = Arc::clone(&core.inspector);
     let name = name.to_owned();
@@ -134,6 +136,7 @@ pub(super) async fn create_log(core: &KafkaState, name: &str) -> Result<(), Code
 pub(super) async fn remove(core: &KafkaState, world: &Slug, inboxes: &[String]) -> PortResult<()> {
     core.check_open()?;
     core.topics.lock().forget(world, inboxes);
+
     let context = format!("can't delete topics of world '{world}'");
     let options = options();
     for some in inboxes.chunks(AT_ONCE) {
@@ -188,7 +191,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_kafka_would_refuse_are_named() {
+    fn invalid_topic_names_are_rejected_with_a_remedy() {
         for name in ["", "..", "a b", "ä", "a:b", &"x".repeat(250)] {
             let error = check_name("c", name).unwrap_err();
             assert!(!error.is_retryable());

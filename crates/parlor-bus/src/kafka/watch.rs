@@ -35,20 +35,9 @@ pub(super) async fn inboxes(
 
 fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStatus>> {
     let partitions = partitions(core, names)?;
-    let all = |offset: Offset| -> KafkaResult<OffsetMap> {
-        let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
-        let list = list(inboxes, offset)?;
-        if list.count() == 0 {
-            return Ok(HashMap::new());
-        }
-        let found = core.inspector.offsets_for_times(list, ANSWER_MAX)?;
-        for element in found.elements() {
-            element.error()?;
-        }
-        Ok(found.to_topic_map())
-    };
-    let low = all(Offset::Beginning)?;
-    let high = all(Offset::End)?;
+    let low = offsets_at(core, &partitions, Offset::Beginning)?;
+    let high = offsets_at(core, &partitions, Offset::End)?;
+
     let mut by_group: HashMap<String, Vec<(&str, i32)>> = HashMap::new();
     let mut strays = Vec::new();
     for (name, count) in &partitions {
@@ -63,6 +52,7 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
             by_group.entry(group).or_default().extend(&strays);
         }
     }
+
     let mut statuses: HashMap<&str, (u64, u64)> = HashMap::new();
     for (name, count) in &partitions {
         let waiting = (0..*count).map(|partition| {
@@ -81,6 +71,7 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
             statuses.entry(name).or_default().1 += members;
         }
     }
+
     let status = |name: &String| {
         let found = statuses.get(name.as_str());
         let (ready, consumers) = found.copied().unwrap_or_default();
@@ -92,6 +83,25 @@ fn statuses_of(core: &KafkaState, names: &[String]) -> KafkaResult<Vec<InboxStat
         }
     };
     Ok(names.iter().map(status).collect())
+}
+
+/// Resolves `offset` (the beginning or the end) for every partition of these topics.
+fn offsets_at(
+    core: &KafkaState,
+    partitions: &HashMap<String, i32>,
+    offset: Offset,
+) -> KafkaResult<OffsetMap> {
+    let inboxes = partitions.iter().map(|(name, n)| (name.as_str(), *n));
+    let list = list(inboxes, offset)?;
+    if list.count() == 0 {
+        return Ok(HashMap::new());
+    }
+
+    let found = core.inspector.offsets_for_times(list, ANSWER_MAX)?;
+    for element in found.elements() {
+        element.error()?;
+    }
+    Ok(found.to_topic_map())
 }
 
 /// Groups whose names suggest that they may consume an inbox not declared through this bus.
@@ -169,6 +179,7 @@ fn lag<'a>(
     drop(observer.poll(std::time::Duration::ZERO));
     let asked = list(inboxes.iter().copied(), Offset::Invalid)?;
     let committed = observer.committed_offsets(asked, ANSWER_MAX)?;
+
     let mut lag = HashMap::new();
     for &(name, count) in inboxes {
         let mut waiting = 0;
@@ -239,7 +250,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_members_metadata_is_read_and_nothing_spoilt_harms() {
+    fn member_metadata_is_parsed_and_truncated_metadata_is_rejected() {
         let metadata = b"\0\x03\0\0\0\x02\0\x01a\0\x02bc\xff\xff\xff\xff";
         assert_eq!(subscribed(metadata), Some(vec!["a", "bc"]));
         for end in 0..13 {

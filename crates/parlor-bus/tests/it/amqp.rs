@@ -398,7 +398,7 @@ async fn many_small_subscriptions_need_few_channels() {
 /// The broker closes a channel for each missing queue that is asked about, as happens all day where bots come and go.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn more_refusals_than_a_connection_has_channels_stop_nothing() {
+async fn the_bus_keeps_working_after_more_refusals_than_it_has_channels() {
     let topology = crowd(1);
     let bus = connect(&format!("{}?channel_max=12", url())).await;
     bus.declare(&topology).await.unwrap();
@@ -434,7 +434,7 @@ async fn more_refusals_than_a_connection_has_channels_stop_nothing() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
+async fn a_refused_inbox_does_not_block_others_on_a_shared_channel() {
     let topology = crowd(3);
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -472,7 +472,7 @@ async fn an_inbox_that_is_refused_keeps_nothing_from_its_neighbours() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others() {
+async fn a_cancelled_subscribe_call_leaves_no_consumer_that_holds_messages() {
     let bus = connect(&url()).await;
     let topology = topology(&fresh_world());
     bus.declare(&topology).await.unwrap();
@@ -497,7 +497,7 @@ async fn whoever_gives_up_while_they_begin_to_consume_keeps_nothing_from_others(
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_queue_deleted_by_hand_is_made_again() {
+async fn a_queue_deleted_by_hand_is_recreated() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -520,7 +520,7 @@ async fn a_queue_deleted_by_hand_is_made_again() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_dead_letter_is_kept_though_somebody_deleted_their_queue() {
+async fn a_dead_letter_is_kept_even_if_the_dead_letter_queue_was_deleted() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -545,7 +545,7 @@ async fn a_dead_letter_is_kept_though_somebody_deleted_their_queue() {
 /// The broker goes away between the connection and its use, and comes back.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn whoever_subscribes_while_the_broker_is_away_is_served_when_it_is_back() {
+async fn a_subscription_made_during_an_outage_receives_messages_afterwards() {
     let (proxy, url) = through_proxy().await;
     let topology = topology(&fresh_world());
     let bus = connect(&url).await;
@@ -565,7 +565,7 @@ async fn whoever_subscribes_while_the_broker_is_away_is_served_when_it_is_back()
 /// A ping reports it, because a process that receives nothing is not ready.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn whoever_can_not_consume_says_why_and_goes_on_when_it_can() {
+async fn a_stalled_consumer_reports_the_reason_and_resumes_when_it_can() {
     let topology = topology(&fresh_world());
     let queue = topology.inboxes[0].inbox.clone();
     let bus = Arc::new(connect(&url()).await);
@@ -661,7 +661,7 @@ async fn a_plain_client_reads_and_writes_envelopes() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn what_somebody_elses_consumer_rejects_is_a_dead_letter_too() {
+async fn a_message_rejected_by_another_client_becomes_a_dead_letter() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -706,7 +706,7 @@ async fn what_somebody_elses_consumer_rejects_is_a_dead_letter_too() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn declaring_in_another_form_is_terminal_and_says_how_to_mend_it() {
+async fn a_conflicting_declaration_is_a_terminal_error_with_a_remedy() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -729,7 +729,7 @@ async fn declaring_in_another_form_is_terminal_and_says_how_to_mend_it() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_conversation_never_takes_a_queue_that_is_something_else() {
+async fn a_conversation_inbox_cannot_reuse_a_permanent_queue() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await;
     bus.declare(&topology).await.unwrap();
@@ -747,7 +747,7 @@ async fn a_conversation_never_takes_a_queue_that_is_something_else() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn a_wrong_password_is_terminal_and_in_no_error() {
+async fn a_wrong_password_is_a_terminal_error_that_does_not_show_it() {
     let mut uri: AMQPUri = url().parse().unwrap();
     uri.authority.userinfo.password = "hunter2".to_owned();
     let url = uri.to_string();
@@ -762,7 +762,7 @@ async fn a_wrong_password_is_terminal_and_in_no_error() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn nobody_there_is_retryable_after_ten_seconds_and_names_the_address() {
+async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
         .unwrap()
@@ -780,7 +780,7 @@ async fn nobody_there_is_retryable_after_ten_seconds_and_names_the_address() {
 
 #[tokio::test]
 #[ignore = "needs RabbitMQ: make test"]
-async fn an_address_of_another_kind_is_terminal() {
+async fn a_url_with_another_scheme_is_a_terminal_error() {
     let error = AmqpBus::connect("kafka://user:hunter2@host", Arc::new(SystemClock))
         .await
         .err()

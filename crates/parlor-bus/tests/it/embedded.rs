@@ -113,7 +113,7 @@ async fn an_inbox_belongs_to_one_world() {
 }
 
 #[tokio::test]
-async fn a_dead_letter_that_can_not_be_kept_comes_again() {
+async fn a_dead_letter_that_cannot_be_stored_is_redelivered() {
     let store = Arc::new(MemoryOutbox::default());
     let bus = EmbeddedBus::new(store.clone(), Arc::new(SystemClock));
     let world = Slug::new("one").unwrap();
@@ -151,10 +151,10 @@ async fn a_dead_letter_that_can_not_be_kept_comes_again() {
     );
 }
 
-/// One subscription over a hundred thousand inboxes: each of ten thousand single messages finds its
-/// way although nearly all inboxes are empty. Quadratic work would not end within the deadline.
+/// One subscription covers a hundred thousand inboxes, nearly all empty, and receives ten thousand messages one by one.
+/// Quadratic work would not finish within the deadline.
 #[tokio::test]
-async fn a_subscription_over_a_hundred_thousand_inboxes_costs_what_is_ready() {
+async fn empty_inboxes_do_not_slow_down_a_subscription() {
     let bus = EmbeddedBus::new(Arc::new(MemoryOutbox::default()), Arc::new(SystemClock));
     let world = Slug::new("wide").unwrap();
     let inboxes: Vec<String> = (0..100_000).map(|n| format!("q-{n}")).collect();

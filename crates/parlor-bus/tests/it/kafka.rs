@@ -72,7 +72,7 @@ pub(crate) async fn clean_up(topology: Topology) {
     topics.push(&topology.dead_letters);
     admin.delete_topics(&topics, &options).await.unwrap();
     let group = format!("{}-group", topology.world);
-    // A rule without a consumer leaves no group.
+    // A test that never subscribes has no group to delete.
     let _ = admin.delete_groups(&[&group], &options).await;
 }
 
@@ -193,7 +193,7 @@ async fn a_plain_client_reads_and_writes_envelopes() {
 /// With the headers of a dead letter it would exceed the library's size limit.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn a_record_as_long_as_one_can_be_is_kept_as_a_dead_letter() {
+async fn a_record_of_the_maximum_size_is_truncated_to_fit_a_dead_letter() {
     let topology = topology(&fresh_world());
     let bus = connect().await;
     bus.declare(&topology).await.unwrap();
@@ -280,7 +280,7 @@ async fn members_come_and_go_over_a_large_backlog() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn nobody_there_is_retryable_and_names_the_address() {
+async fn an_unreachable_broker_is_a_retryable_error_that_names_the_address() {
     let free = tokio::net::TcpListener::bind("127.0.0.1:0")
         .await
         .unwrap()
@@ -300,7 +300,7 @@ async fn nobody_there_is_retryable_and_names_the_address() {
 /// was built without TLS says so.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn settings_of_tls_reach_the_library() {
+async fn tls_settings_are_passed_to_the_library() {
     let failing = [
         "security.protocol=SSL&ssl.ca.location=/nowhere/ca.pem",
         "security.protocol=SASL_SSL&sasl.mechanism=NONSENSE&sasl.username=u&sasl.password=hunter2",

@@ -17,7 +17,7 @@ pub(crate) struct MemoryOutbox {
 }
 
 impl MemoryOutbox {
-    /// From now on every call fails, or works again.
+    /// Makes every call fail, or work again.
     pub(crate) fn set_away(&self, away: bool) {
         self.away.store(away, Ordering::SeqCst);
     }

@@ -26,7 +26,7 @@ async fn make() -> BusUnderTest {
 /// The queue was created with a low delivery limit, and the browsing process is killed repeatedly.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs RabbitMQ: make test"]
-async fn dead_letters_are_there_once_after_looks_that_were_cut_off() {
+async fn interrupted_browsing_neither_loses_nor_duplicates_dead_letters() {
     const LETTERS: u128 = 60;
     const CUTS: u32 = 25;
     let topology = topology(&fresh_world());

@@ -21,7 +21,7 @@ async fn connect(url: &str) -> PortResult<KafkaBus> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn envelopes_go_through_tls_to_whoever_proves_a_password() {
+async fn envelopes_are_delivered_over_tls_with_scram_authentication() {
     let topology = topology(&fresh_world());
     let bus = connect(&url()).await.expect("the door opens");
     bus.declare(&topology).await.unwrap();
@@ -35,7 +35,7 @@ async fn envelopes_go_through_tls_to_whoever_proves_a_password() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn a_wrong_password_and_an_unknown_authority_are_turned_away() {
+async fn a_wrong_password_and_an_unknown_authority_are_rejected() {
     let url = url();
     let (user, rest) = url.split_once('@').unwrap();
     let (_, settings) = rest.split_once('?').unwrap();

@@ -29,6 +29,7 @@ impl Settler for ConsumerState {
         if rejected.is_empty() {
             return Ok(());
         }
+
         let tokens: Vec<DeliveryToken> = rejected.iter().map(|(d, ..)| d.token).collect();
         let kept = dead::keep(&self.core, rejected).await;
         let mut outcome = Ok(());
