@@ -46,6 +46,7 @@ impl Histories {
             let ended = std::mem::take(&mut history.lines);
             self.bytes -= ended.values().map(weight).sum::<usize>();
         }
+
         history.until = until;
         for line in lines {
             self.bytes += weight(line);
@@ -53,6 +54,7 @@ impl Histories {
                 self.bytes -= weight(&before);
             }
         }
+
         while history.lines.len() > LINES_MAX as usize {
             if let Some((_, oldest)) = history.lines.pop_first() {
                 self.bytes -= weight(&oldest);
@@ -116,6 +118,7 @@ impl Cache for MemoryCache {
         if count == 0 {
             return Ok(Some(Vec::new()));
         }
+
         let histories = self.lines.lock();
         let history = histories.sessions.get(&session);
         let Some(history) = history.filter(|history| history.until > Instant::now()) else {
@@ -188,6 +191,7 @@ impl Cache for MemoryCache {
                 counters.remove(&any);
             }
         }
+
         let begun = counters.entry(key.to_owned()).or_insert((0, now + window));
         if begun.1 <= now {
             *begun = (0, now + window);
@@ -216,7 +220,7 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn lines_that_do_not_fit_are_forgotten_and_the_latest_stay() {
+    fn a_full_cache_evicts_other_sessions_and_keeps_the_latest() {
         let mut histories = Histories::default();
         let line = SessionLine {
             id: MessageId(Uuid::nil()),

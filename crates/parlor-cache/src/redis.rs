@@ -249,6 +249,7 @@ impl Cache for RedisCache {
         };
         // Valkey reports itself as Redis 7 unless configured otherwise.
         let mut report = ServerReport::of(&text("server"), &text("version"), OLDEST);
+
         let mut info = redis::cmd("INFO");
         info.arg("memory");
         // Not every user is allowed to run `INFO`.

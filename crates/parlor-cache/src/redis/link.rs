@@ -71,6 +71,7 @@ impl RedisLink {
         if self.is_failing_fast() {
             return Err(failed(&"it was unavailable a moment ago"));
         }
+
         let mut used = None;
         let called = timeout(CALL_TIME_MAX, async {
             let (mut connection, epoch) = self.connection().await?;
@@ -78,6 +79,7 @@ impl RedisLink {
             call.on(&mut connection).await
         })
         .await;
+
         let error = match called {
             Ok(Ok(value)) => {
                 self.note_success();
@@ -101,6 +103,7 @@ impl RedisLink {
         if let Some(connected) = self.connected() {
             return Ok(connected);
         }
+
         let server = self.server.clone();
         let state = Arc::clone(&self.state);
         // Spawned, so that connecting continues after the caller times out.

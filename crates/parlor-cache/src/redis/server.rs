@@ -1,4 +1,4 @@
-//! Parsing a Redis address and connecting, with or without TLS. The server reports if it is a cluster.
+//! Parsing a Redis address and connecting, with or without TLS. The server is asked whether it is part of a cluster.
 
 use super::PREFIX;
 use parlor_model::text::percent_decoded;
@@ -41,6 +41,7 @@ impl RedisAddress {
                 _ => rest.push(pair),
             }
         }
+
         let address = if rest.is_empty() {
             start.to_owned()
         } else {
@@ -52,6 +53,7 @@ impl RedisAddress {
                        rediss://.. with TLS";
             PortError::terminal("cache", why)
         })?;
+
         let certificates = authorities.as_deref().map(certificates_in).transpose()?;
         if start.starts_with("rediss:") {
             // A provider that is already installed is kept.
@@ -73,6 +75,7 @@ impl RedisAddress {
         if !is_in_cluster(&mut one).await {
             return Ok(RedisConnection::One(one));
         }
+
         let mut cluster = ClusterClientBuilder::new([self.info.clone()])
             .connection_timeout(CALL_TIME_MAX)
             .response_timeout(CALL_TIME_MAX);
@@ -153,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_may_ask_for_names_of_its_own() {
+    fn an_address_can_set_the_key_prefix() {
         let prefix = |url| RedisAddress::parse(url).unwrap().1;
         assert_eq!(prefix("redis://h/0?prefix=x"), "x");
         assert_eq!(prefix("redis://h/0?protocol=resp3&prefix=x"), "x");
@@ -171,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_that_can_t_be_used_is_not_told() {
+    fn an_invalid_address_is_reported_without_its_password() {
         let error = refusal("rubbish://user:secret@host");
         assert!(!error.contains("secret"), "{error}");
         let error = refusal("rediss://user:secret@host?sslrootcert=/nowhere");

@@ -40,7 +40,7 @@ async fn cluster() -> Vec<Server> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Redis: make test"]
-async fn a_cluster_keeps_what_the_port_promises() {
+async fn the_cache_conforms_to_its_port_on_a_cluster() {
     let nodes = cluster().await;
     let cache = |prefix: &str| {
         let url = format!("redis://127.0.0.1:{}?prefix={prefix}", nodes[0].port);

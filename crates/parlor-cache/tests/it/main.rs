@@ -1,4 +1,4 @@
-//! The caches keep what the port promises, also while Redis comes and goes.
+//! The caches against their port's conformance suite, and while Redis is killed and restarted.
 
 #![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
 

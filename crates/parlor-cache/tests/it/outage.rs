@@ -13,7 +13,7 @@ fn cache(server: &Server) -> RedisCache {
 
 #[tokio::test]
 #[ignore = "needs Redis: make test"]
-async fn a_cache_that_was_killed_fails_at_once_and_is_back_by_itself() {
+async fn calls_fail_fast_while_redis_is_down_and_succeed_after_its_restart() {
     let mut server = Server::start(&[]);
     let cache = cache(&server);
     until_it_answers(&cache).await;

@@ -23,7 +23,7 @@ fn certify(directory: &Path) {
 
 #[tokio::test]
 #[ignore = "needs Redis: make test"]
-async fn a_server_with_tls_and_users_is_used_and_known_by_its_authority() {
+async fn a_tls_connection_needs_the_right_password_and_certificate_authority() {
     let directory = tempfile::tempdir().unwrap();
     certify(directory.path());
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
