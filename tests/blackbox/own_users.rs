@@ -2,7 +2,7 @@
 
 use crate::with_model::{ModelChat, python, text};
 use parking_lot::Mutex;
-use parlor_blackbox::{Api, Receiver, Setting, Signed, Socket, until};
+use parlor_blackbox::{Api, Receiver, Scratch, Server, Setting, Signed, Socket, until};
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -140,6 +140,64 @@ async fn renewed_tokens_in_the_issuers_shapes_keep_sign_in_and_name() {
         get(4, "/me").await.expect(401);
         assert!(issuer.received()[0].headers["user-agent"].starts_with("parlor/"));
     }
+}
+
+#[tokio::test]
+async fn a_changed_address_of_the_issuer_is_noticed_and_can_be_relinked() {
+    let keys = Arc::new(Mutex::new(Value::Null));
+    let shown = keys.clone();
+    let issuer =
+        Receiver::start(move |_, _| (200, json!({"keys": *shown.lock()}).to_string())).await;
+    let scratch = Scratch::for_people(Setting::Embedded).await;
+    let [old, new] = ["https://id.example/old", "https://id.example/new"];
+    let claims = json!([
+        {"aud": "game", "sid": "1"},
+        {"aud": "game", "sid": "2", "iss": new},
+        {"aud": "game", "sid": "3", "iss": new, "sub": "ben"},
+    ]);
+    let issued = python(&scratch.dir(), RENEW, &[old, &claims.to_string()]).await;
+    let issued: Value = serde_json::from_str(&issued).unwrap();
+    *keys.lock() = issued["keys"].clone();
+
+    let up = async |url: &str| {
+        let keys = &issuer.url;
+        scratch.configure(&format!(
+            "[issuer]\nurl = '{url}'\njwks_url = '{keys}'\naudience = 'game'"
+        ));
+        scratch.up(&[]).await
+    };
+    let account = async |server: &Server, token: usize| {
+        let me = server.api().await.request(Method::GET, "/me");
+        let me = Api::send(me.bearer_auth(text(&issued["tokens"][token])));
+        me.await.expect(200)["id"].clone()
+    };
+    let mut server = up(old).await;
+    let ann = account(&server, 0).await;
+    server.terminate().await;
+
+    let server = up(new).await;
+    let remedy = format!("parlor account relink --from {old}");
+    server.log_with(&remedy).await;
+    assert_ne!(account(&server, 1).await, ann);
+    server.log_with("has the same subject").await;
+    let ben = account(&server, 2).await;
+    let url = format!("--url={}", server.address().await);
+    let doctor = async || scratch.parlor(&["doctor", &url]).await.out;
+    assert!(doctor().await.contains(&remedy));
+
+    let relink = async |from| scratch.parlor(&["account", "relink", "--from", from]).await;
+    let mistyped = relink("https://id.example/odl").await;
+    assert!(
+        mistyped.code == Some(2) && mistyped.err.contains(old),
+        "{mistyped:?}"
+    );
+    let _ = relink(old).await.well();
+    until("her session has her first account", || async {
+        account(&server, 1).await == ann
+    })
+    .await;
+    assert_eq!(account(&server, 2).await, ben);
+    assert!(!doctor().await.contains("relink"));
 }
 
 #[tokio::test]

@@ -7,7 +7,8 @@ use crate::setting::Setting;
 use anyhow::ensure;
 use chrono::{DateTime, TimeDelta, Utc};
 use life::FiveWorlds;
-use parlor_model::ManualClock;
+use parlor_model::retention::ClockRecord;
+use parlor_model::{Clock, ManualClock};
 use parlor_ports::archive::Month;
 use parlor_ports::store::Store;
 use parlor_sandbox::Samples;
@@ -68,6 +69,17 @@ struct SimulatedYear {
     vacuum: Option<PgConnection>,
 }
 
+/// Confirms the clock, which skips days here, and any retention that is announced.
+async fn confirm_retention(store: &dyn Store, now: DateTime<Utc>) -> anyhow::Result<()> {
+    let (mut state, revision) = store.retention_state().await?;
+    state.clock = Some(ClockRecord::trusting(now));
+    for (scope, _) in state.clone().notices() {
+        state.confirm(&scope);
+    }
+    store.replace_retention_state(revision, &state).await?;
+    Ok(())
+}
+
 impl SimulatedYear {
     async fn run(
         &mut self,
@@ -80,15 +92,19 @@ impl SimulatedYear {
         store.migrate().await?;
         let mut worlds = FiveWorlds::begin(store.clone(), self.clock.clone()).await?;
         let policy = RetentionPolicy {
-            talks: RETENTION.parse()?,
+            talks: Some(RETENTION.parse()?),
             ..RetentionPolicy::default()
         };
+        policy
+            .record(&*store, &worlds.all(), month.begins())
+            .await?;
         let mut retention = RetentionRole::new(store.clone(), self.clock.clone(), policy);
         let mut measured = Vec::new();
         for number in 1..=12 {
             for day in days_of(month).step_by(self.every) {
                 worlds.live(day).await?;
                 while store.index_words(1_000).await? > 0 {}
+                confirm_retention(&*store, self.clock.now()).await?;
                 retention.round(&worlds.all()).await?;
                 if let Some(connection) = &mut self.vacuum {
                     sqlx::raw_sql("VACUUM ANALYZE").execute(connection).await?;

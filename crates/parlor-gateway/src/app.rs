@@ -6,7 +6,7 @@ use crate::api::chat::talk;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::{rooms, routes, v1};
-use crate::auth::{AuthService, forget_silent_guests, no_guests};
+use crate::auth::{AuthService, forget_silent_guests, last_use, no_guests};
 use crate::docs;
 use crate::limits::RequestLimits;
 use crate::middleware::cors::Origins;
@@ -87,6 +87,10 @@ fn all_routes(app: &AppState) -> Router {
     let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
     let documented = worlds.clone();
     let router = counted(routes::gateway(), app)
+        .route_layer(from_fn_with_state(
+            app.auth.clone(),
+            last_use::record_request,
+        ))
         .merge(health("gateway", options))
         .merge(by_auth(&options.sign_in, routes::auth()))
         .merge(guests(options))
@@ -197,7 +201,12 @@ fn chat_endpoint(app: &AppState) -> Router {
 
 /// The chat routes, over WebSocket and HTTP.
 pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
-    Router::from(routes::chat_talk().with_state(chat.clone())).merge(endpoint::router(chat))
+    Router::from(routes::chat_talk().with_state(chat.clone()))
+        .route_layer(from_fn_with_state(
+            chat.auth.clone(),
+            last_use::record_request,
+        ))
+        .merge(endpoint::router(chat))
 }
 
 /// The OpenAPI document of a gateway that shows these worlds.

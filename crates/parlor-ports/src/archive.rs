@@ -162,6 +162,9 @@ pub trait Archive: Send + Sync {
     /// Deletes up to `limit` items, oldest first, and returns how many. Writes nothing if there are none.
     async fn expire_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<usize>;
 
+    /// How many items there are, counting no further than `limit`.
+    async fn count_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<u64>;
+
     /// Up to `limit` items, oldest first.
     async fn history(
         &self,

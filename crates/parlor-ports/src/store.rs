@@ -25,9 +25,9 @@ use crate::error::PortResult;
 use crate::facts::FactStore;
 use crate::feeds::{Feeds, FollowStore};
 use crate::guests::Guests;
-use crate::housekeeping::{Housekeeping, StoreSize};
 use crate::inspect::Inspection;
 use crate::invitations::Invitations;
+use crate::issuers::IssuerStore;
 use crate::keys::ApiKeys;
 use crate::memories::Memories;
 use crate::notebook::Notebooks;
@@ -36,10 +36,12 @@ use crate::page::{Cursor, Page};
 use crate::past_lines::PastLines;
 use crate::presence::Presence;
 use crate::recall::Recall;
+use crate::retention::RetentionStore;
 use crate::room_store::RoomStore;
 use crate::server::{ServerReport, ServerWarning};
 use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
+use crate::store_size::{SizeSamples, StoreSize};
 use crate::travel::TravelStore;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
@@ -378,7 +380,9 @@ pub trait Store:
     + Feeds
     + FollowStore
     + Archive
-    + Housekeeping
+    + RetentionStore
+    + SizeSamples
+    + IssuerStore
     + Belongings
     + RoomStore
     + Witnesses

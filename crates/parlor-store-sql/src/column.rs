@@ -6,6 +6,7 @@ use parlor_model::account::{AccountRole, Username};
 use parlor_model::care::{CareStretch, LineCare};
 use parlor_model::check_in::CheckIn;
 use parlor_model::plot::PostedFact;
+use parlor_model::retention::RetentionState;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
 use parlor_model::{
@@ -181,7 +182,7 @@ decode_columns! {
     Vec<Tie> => |column| Ok(Tie::from_bytes(&column.bytes()?));
     Vec<PastTalk> => |column| Ok(PastTalk::from_bytes(&column.bytes()?));
 
-    CareStretch, CheckIn, LineCare, RecoveryRecord, RoleReport, Topic => |column| column.json();
+    CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
     PostedFact, RoomLine, RoomState, Vec<(String, String)> => |column| column.json();
     LineChanges, TalkDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
 }

@@ -49,6 +49,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0048_care"),
     migration!("0049_retention"),
     migration!("0050_facts"),
+    migration!("0051_retention_state"),
 ];
 
 /// In a new database nobody has deleted anything yet.

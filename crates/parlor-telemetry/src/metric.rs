@@ -123,8 +123,12 @@ declare_metrics! {
     STORE_GROWTH = "parlor_store_growth_bytes_per_day", describe_gauge;
     /// Days until the store has no room, at most 36,500; absent where its room is unknown.
     STORE_DAYS_LEFT = "parlor_store_days_until_full", describe_gauge;
-    /// What retention has deleted (`kind`: conversations, posts, moves, happenings, talks).
+    /// What retention has deleted (`kind`: conversations, posts, moves, happenings, talks, notebooks).
     EXPIRED = "parlor_expired_total", describe_counter;
+    /// Events that wait to be sent, to all webhooks.
+    WEBHOOK_WAITING = "parlor_webhook_events_waiting", describe_gauge;
+    /// Events that were given up after their last try, for the webhooks that still exist.
+    WEBHOOK_GIVEN_UP = "parlor_webhook_events_given_up", describe_gauge;
     /// Live-event readers connected.
     LIVE_READERS = "parlor_live_readers", describe_gauge;
     /// HTTP requests (`route`, `status`).

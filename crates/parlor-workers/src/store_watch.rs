@@ -3,8 +3,8 @@
 use chrono::TimeDelta;
 use parlor_model::Clock;
 use parlor_ports::PortResult;
-use parlor_ports::housekeeping::{SizeSample, StoreGrowth};
 use parlor_ports::store::{LIVE_VIEW_PATIENCE, Store};
+use parlor_ports::store_size::{SizeSample, StoreGrowth};
 use parlor_telemetry::metric;
 use std::sync::Arc;
 use std::time::Duration;

@@ -118,6 +118,9 @@ pub(crate) enum Command {
         after_help = "Example:\n  parlor restore parlor-2026-01-31.backup --replace\n\nStop the servers first. A backup of SQLite can be restored into PostgreSQL, and the other way round."
     )]
     Restore(commands::backup::RestoreArgs),
+    /// Show what is kept and what is about to be deleted, or confirm a shorter retention
+    #[command(after_help = "Examples:\n  parlor retention\n  parlor retention --confirm")]
+    Retention(commands::retention::RetentionArgs),
     /// Move old months of the worlds' own life into compressed JSON Lines, or put one back
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"

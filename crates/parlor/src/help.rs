@@ -21,7 +21,7 @@ const GROUPS: [(&str, &str); 7] = [
         "Run a server",
         "run config doctor ready service load dead-letters completions",
     ),
-    ("Keep its data", "backup restore archive migrate"),
+    ("Keep its data", "backup restore retention archive migrate"),
 ];
 
 /// The same command line, with its help grouped.

@@ -80,6 +80,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
             ended.inspect_err(|error| log_failure(&config, error))
         }
         Command::Account(command) => commands::account::run(&config()?, command).await,
+        Command::Retention(args) => commands::retention::run(&config()?, args).await,
         Command::Archive(args) => commands::archive::run(&config()?, args).await,
         Command::Backup { file } => commands::backup::backup(&config()?, &file).await,
         Command::Bonds(args) => commands::bonds::run(&config()?, args).await,

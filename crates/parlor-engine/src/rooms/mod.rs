@@ -347,7 +347,7 @@ impl RoomRules {
 /// Counts a line and updates the bonds of the characters that it addresses.
 fn record_line(room: &mut Room, line: &RoomLine) {
     room.state.lines = line.order;
-    room.updated_at = line.at;
+    room.updated_at = room.updated_at.max(line.at);
     for seat in line.to.iter().filter(|seat| line.audience.contains(seat)) {
         let listener = room.member(*seat).filter(|member| !member.is_person());
         if let Some(treatment) = listener.and_then(|member| Treatment::of(&line.text, &member.name))

@@ -11,9 +11,12 @@ use crate::problem::Problem;
 use chrono::{DateTime, NaiveTime, TimeDelta, Utc};
 use parlor_model::AccountId;
 use parlor_model::account::{Account, Username, is_person_name};
+use parlor_ports::PortResult;
 use parlor_ports::accounts::{Grant, GrantKind, PasswordHash};
 use uuid::Uuid;
 
+/// The source for people vouched for by any API key, so that their accounts survive a change of key.
+pub(super) const BACKEND: &str = "";
 /// No password has this hash.
 const NO_PASSWORD: &str = "!";
 /// Maximum number of the subject's characters used in the username.
@@ -24,6 +27,15 @@ const GRANT_OUTLASTS: TimeDelta = TimeDelta::hours(12);
 impl IssuedClaims {
     fn sign_in(&self) -> Uuid {
         self.session.unwrap_or(self.token_id)
+    }
+
+    /// Makes the sign-in depend on the linked addresses, so that a session which began before a relink finds its
+    /// account again.
+    fn separate_by(&mut self, linked: &[String]) {
+        for url in linked {
+            self.token_id = Uuid::new_v5(&self.token_id, url.as_bytes());
+            self.session = self.session.map(|id| Uuid::new_v5(&id, url.as_bytes()));
+        }
     }
 
     /// The same for one token all day, so that only a renewed one writes to the store.
@@ -48,13 +60,13 @@ impl Auth {
         subject: &str,
         name: Option<&str>,
     ) -> Result<Account, Problem> {
-        let origin = format!("{source}\n{subject}");
-        let id = AccountId(Uuid::new_v5(&Uuid::NAMESPACE_URL, origin.as_bytes()));
         let name = name.map(str::trim).filter(|name| is_person_name(name));
-        let mut account = match self.store.account(id).await? {
+        let mut account = match self.existing_foreign(source, subject).await? {
             Some(account) => account,
-            None => self.create_foreign(id, subject, name).await?,
+            None => self.create_foreign(source, subject, name).await?,
         };
+
+        let id = account.id;
         if let Some(name) = name.filter(|name| *name != account.name)
             && self.store.suggest_name(id, name).await?
         {
@@ -64,15 +76,30 @@ impl Auth {
         Ok(account)
     }
 
+    /// The subject's oldest account, under this source or an address that is linked to it.
+    async fn existing_foreign(&self, source: &str, subject: &str) -> PortResult<Option<Account>> {
+        let linked = self.known_issuers.linked_to(&*self.store, source).await?;
+        let mut accounts = Vec::new();
+        for source in linked.iter().map(String::as_str).chain([source]) {
+            accounts.extend(self.store.account(account_id(source, subject)).await?);
+        }
+        Ok(accounts.into_iter().min_by_key(|one| one.created_at))
+    }
+
     async fn create_foreign(
         &self,
-        id: AccountId,
+        source: &str,
         subject: &str,
         name: Option<&str>,
     ) -> Result<Account, Problem> {
         let username = username_of(subject).ok_or_else(Problem::internal)?;
         let name = name.unwrap_or(username.as_str()).to_owned();
+        let id = account_id(source, subject);
         let account = new_account(id, username, name, self.clock.now());
+        if source != BACKEND {
+            self.warn_of_namesake(&account).await?;
+        }
+
         let password = PasswordHash(NO_PASSWORD.to_owned());
         // If several first requests race, one creates the account and the other inserts fail.
         let made = self.store.create_account(&account, &password).await;
@@ -80,12 +107,39 @@ impl Auth {
         found.ok_or_else(|| made.err().map_or_else(signed_out, Problem::from))
     }
 
+    /// Warns if another issuer's account has the same subject as a new one. This notices a changed address even if the
+    /// old one was last used by a version that didn't record it.
+    async fn warn_of_namesake(&self, new: &Account) -> PortResult<()> {
+        let Some(subject) = shown_subject(new) else {
+            return Ok(());
+        };
+        // A hyphen sorts before the digits of any suffix.
+        let start = Username::new(format!("{subject}+-")).ok();
+        let next = self.store.accounts(start.as_ref(), 1).await?;
+        if let Some(other) = next.first()
+            && shown_subject(other) == Some(subject)
+            && other.id != new.id
+            && !is_account_of(BACKEND, other)
+        {
+            tracing::warn!(
+                account = %new.id, other = %other.id,
+                "a person gets a new account although another issuer's account has the same subject: if 'issuer.url' has \
+                 changed, run `parlor account relink --from OLD_URL`"
+            );
+        }
+        Ok(())
+    }
+
     /// Resolves an issuer's token to a person. Each session at the issuer is a sign-in, which can end like any other.
-    pub(super) async fn admit(&self, claims: &IssuedClaims) -> Result<VerifiedToken, Problem> {
+    pub(super) async fn admit(&self, mut claims: IssuedClaims) -> Result<VerifiedToken, Problem> {
+        let store = &*self.store;
+        self.known_issuers.add(store, &claims.issuer).await?;
+        claims.separate_by(&self.known_issuers.linked_to(store, &claims.issuer).await?);
+
         let now = self.clock.now();
         let account = match self.store.granted(claims.sign_in(), now).await? {
             Some((grant, _, account)) if grant.expires_at >= claims.sign_in_ends_at(now) => account,
-            _ => self.sign_in_foreign(claims).await?,
+            _ => self.sign_in_foreign(&claims).await?,
         };
         let person = Person {
             account: account.id,
@@ -133,6 +187,23 @@ impl Auth {
             None => Err(kept.err().map_or_else(signed_out, Problem::from)),
         }
     }
+}
+
+fn account_id(source: &str, subject: &str) -> AccountId {
+    let origin = format!("{source}\n{subject}");
+    AccountId(Uuid::new_v5(&Uuid::NAMESPACE_URL, origin.as_bytes()))
+}
+
+/// The part of a username that [`username_of`] took from the subject.
+fn shown_subject(account: &Account) -> Option<&str> {
+    let (subject, suffix) = account.username.as_str().rsplit_once('+')?;
+    (suffix.len() == 8 && u32::from_str_radix(suffix, 16).is_ok()).then_some(subject)
+}
+
+/// True if the account is known to come from this source. Subjects are not stored, so it is false for an account
+/// whose subject was too long or unusual for its username.
+pub fn is_account_of(source: &str, account: &Account) -> bool {
+    shown_subject(account).is_some_and(|subject| account.id == account_id(source, subject))
 }
 
 /// Builds a username from the subject's usable characters and a random suffix that nobody can claim in advance.

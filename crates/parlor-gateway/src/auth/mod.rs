@@ -21,9 +21,11 @@ mod device;
 mod ended;
 mod foreign;
 mod issuer;
+pub mod issuer_addresses;
 mod jwk;
 mod jwt;
 mod key;
+pub(crate) mod last_use;
 mod memory;
 mod networks;
 mod password;
@@ -35,6 +37,7 @@ mod submitted;
 mod throttle;
 mod token;
 
+pub use foreign::is_account_of;
 pub use issuer::{Issuer, IssuerOptions};
 pub use jwt::TokenError;
 pub use key::SigningKey;
@@ -55,6 +58,8 @@ pub(crate) use submitted::{ClientAddress, FormOrJson};
 use crate::problem::Problem;
 use chrono::{DateTime, Utc};
 use ended::EndedSignIns;
+use issuer_addresses::KnownIssuers;
+use last_use::RecentUses;
 use parking_lot::Mutex;
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::{AccountId, Clock};
@@ -75,7 +80,9 @@ pub struct Auth {
     pub(crate) store: Arc<dyn Store>,
     pub(crate) clock: Arc<dyn Clock>,
     pub(crate) ended: Arc<EndedSignIns>,
+    recent_uses: Arc<RecentUses>,
     issuer: Option<Issuer>,
+    known_issuers: Arc<KnownIssuers>,
     /// The public keys, and when they were read.
     keys: Arc<Mutex<Option<(Instant, Verifier)>>>,
     last_fetch: Arc<tokio::sync::Mutex<Option<KeyFetch>>>,
@@ -91,7 +98,9 @@ impl Auth {
             ended: Arc::new(EndedSignIns::new(store.clone())),
             store,
             clock,
+            recent_uses: Arc::default(),
             issuer: None,
+            known_issuers: Arc::default(),
             keys: Arc::default(),
             last_fetch: Arc::default(),
         }
@@ -150,7 +159,7 @@ impl Auth {
         if let Some(issuer) = &self.issuer
             && let Some(claims) = issuer.read(token, self.clock.now()).await?
         {
-            return self.admit(&claims).await;
+            return self.admit(claims).await;
         }
         let check = || self.verifier().read(token, self.clock.now());
         let mut checked = check();

@@ -4,6 +4,7 @@ mod guests;
 
 pub(crate) use guests::{forget_silent_guests, no_guests};
 
+use super::foreign::BACKEND;
 use super::networks::{KnownNetworks, digest};
 use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
@@ -33,9 +34,6 @@ pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
 const PUBLISHED_FOR: TimeDelta = TimeDelta::hours(1);
 /// Maximum length of a password to check, in bytes. No longer one was ever accepted.
 const PASSWORD_BYTES_MAX: usize = 4_096;
-
-/// The source for people vouched for by any API key, so that their accounts survive a change of key.
-const BACKEND: &str = "";
 
 /// Signs people up, in and out. Cheap to clone.
 #[derive(Clone)]

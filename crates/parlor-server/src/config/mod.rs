@@ -26,10 +26,9 @@ use figment::{Figment, Metadata, Profile, Provider, Source};
 use parlor_dialect::llm::ProviderKeys;
 use parlor_gateway::auth::SignUp;
 use parlor_model::TokenPrice;
-use parlor_model::retention::Retention;
+use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
 use parlor_workers::companions::GenerationOptions;
-use parlor_workers::retention::RetentionSetting;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -127,10 +126,12 @@ pub struct Settings {
     pub data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
     pub spare_disk: bool,
-    /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the bounds of
-    /// the bundled worlds hold in an upgraded store too.
+    /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the values in
+    /// the files apply again. The store remembers the setting, and a shorter value waits for a day or for `parlor retention
+    /// --confirm`.
     pub retention: Option<RetentionSetting>,
-    /// How long people's chats, rooms and notebooks are kept after their last use: `90d`, `1y` or `keep`.
+    /// How long people's chats, rooms and notebooks are kept after their last use: `90d`, `1y` or `keep`. The store
+    /// remembers it in the same way.
     pub talk_retention: Retention,
     /// The room that the store has, for telling when it will be full. Parlor can't see the disk of PostgreSQL.
     pub store_capacity_bytes: Option<u64>,

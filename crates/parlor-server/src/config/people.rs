@@ -59,6 +59,11 @@ impl IssuerSettings {
 }
 
 impl Settings {
+    /// The setting `issuer.url`, without a slash at its end.
+    pub fn issuer_url(&self) -> Option<&str> {
+        Some(self.issuer.as_ref()?.url.as_ref()?.trim_end_matches('/'))
+    }
+
     /// The verifier for the issuer's tokens, if an issuer is configured.
     pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
         self.issuer.as_ref().map(IssuerSettings::issuer).transpose()

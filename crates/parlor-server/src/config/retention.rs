@@ -1,6 +1,6 @@
 //! The settings on how long things are kept.
 
-use super::Settings;
+use super::Config;
 use crate::bundled::BUNDLED;
 use include_dir::File;
 use parlor_model::Slug;
@@ -9,11 +9,12 @@ use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_workers::retention::RetentionPolicy;
 
-impl Settings {
-    pub async fn retention_policy(&self, store: &dyn Store) -> PortResult<RetentionPolicy> {
+impl Config {
+    /// The retention that a process with these settings asks for.
+    pub(crate) async fn retention_policy(&self, store: &dyn Store) -> PortResult<RetentionPolicy> {
         let mut policy = RetentionPolicy {
-            setting: self.retention,
-            talks: self.talk_retention,
+            setting: self.settings.retention,
+            talks: Some(self.settings.talk_retention).filter(|_| self.is_set("talk_retention")),
             ..RetentionPolicy::default()
         };
         if store.predates_retention().await? {

@@ -14,6 +14,7 @@ use parlor_dialect::llm::{Models, UsageMeter};
 use parlor_dialect::registry::{self, BuiltDialects};
 use parlor_engine::Engine;
 use parlor_gateway::auth::SignUp;
+use parlor_gateway::auth::issuer_addresses::describe_change;
 use parlor_model::private;
 use parlor_model::world::Pace;
 use parlor_model::{Clock, Place, Slug, SystemClock, World};
@@ -145,13 +146,15 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     })
     .await?;
     migrate(&*store, purpose.no_migrate).await?;
-    let retention = settings.retention_policy(&*store).await?;
+    let retention = config.retention_policy(&*store).await?;
     let is_old_store = store.predates_guests().await?;
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
         // An upgrade brings new bundled worlds, and must not admit guests on its own.
         let may_invite = !(is_old_store && worlds::is_bundled(name));
         prepare(world, &settings, &*store, may_invite)?;
     }
+    record_retention(&retention, &*store, &files, &*clock).await;
+    warn_of_changed_issuer(&settings, &*store).await?;
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();
     let with_bots = worlds.iter().find(|world| world.has_bots());
@@ -308,6 +311,28 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     })
 }
 
+async fn warn_of_changed_issuer(settings: &Settings, store: &dyn Store) -> anyhow::Result<()> {
+    if let Some(url) = settings.issuer_url()
+        && let Some((what, remedy)) = describe_change(&store.issuers().await?, Some(url))
+    {
+        tracing::warn!("{what}: {remedy}");
+    }
+    Ok(())
+}
+
+/// Records the retention that this process asks for, before its worlds write anything. A failure doesn't stop the
+/// process, because the role that deletes tries again first.
+async fn record_retention(
+    policy: &RetentionPolicy,
+    store: &dyn Store,
+    worlds: &[Arc<World>],
+    clock: &dyn Clock,
+) {
+    if let Err(error) = policy.record(store, worlds, clock.now()).await {
+        tracing::warn!(%error, "the retention that this process asks for is not recorded yet");
+    }
+}
+
 /// Adds a bundled world to a running process, under the rules of its start. Returns the parts for that world's roles.
 pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result<ServerParts> {
     let follower = parts.follower.as_ref().context("this run is recorded")?;
@@ -322,6 +347,8 @@ pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result
     }
     models::check_prices(&files, &parts.models.current().config)?;
     ownership::claim(&*parts.bus, &*parts.store, &files).await?;
+    record_retention(&parts.retention, &*parts.store, &files, &*parts.clock).await;
+
     let mut worlds = Vec::new();
     for file in files {
         parts.models.switches.note_opened(&file.name);

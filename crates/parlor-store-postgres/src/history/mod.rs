@@ -50,6 +50,20 @@ impl Archive for PostgresStore {
         .await
     }
 
+    async fn count_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<u64> {
+        self.with_transaction("can't count what is old", |mut transaction| async move {
+            transaction.run(query!(PLANNING_SQL)).await?;
+            let old = ItemTables::of(filter.kind).old();
+            let sql = format!("SELECT count(*) FROM ({old}) old");
+            let count = transaction
+                .row(old_items(sql, filter, None, limit), decode)
+                .await?;
+            transaction.rollback().await?;
+            Ok(count.unwrap_or(0))
+        })
+        .await
+    }
+
     async fn history(
         &self,
         filter: &HistoryFilter,

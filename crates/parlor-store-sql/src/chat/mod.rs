@@ -12,6 +12,7 @@ pub(crate) mod facts;
 pub(crate) mod fragments;
 pub(crate) mod guests;
 pub(crate) mod invitations;
+pub(crate) mod issuers;
 pub(crate) mod keys;
 pub(crate) mod memories;
 pub(crate) mod notebook;

@@ -32,16 +32,18 @@ statements! {
         SELECT {$1,|} $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, nullif($15, '[]'), $16
         FROM accounts WHERE id = $7 FOR KEY SHARE ON CONFLICT (id) DO NOTHING";
     HAS_ACCOUNT = "SELECT EXISTS (SELECT 1 FROM accounts WHERE id = $1)";
-    RESUME = "UPDATE sessions SET status = 'ACTIVE', ended_at = NULL, updated_at = $3, lease_until = $4
+    RESUME = "UPDATE sessions SET status = 'ACTIVE', ended_at = NULL, updated_at = greatest(updated_at, $3), lease_until = $4
         WHERE id = $1 AND owner = $2 RETURNING", COLUMNS;
     /// Locks in id order, like every statement that locks several sessions.
     RENEW = "{WITH locked AS (SELECT id FROM sessions WHERE id = ANY ($1) ORDER BY id FOR UPDATE)|}
         UPDATE sessions SET status = 'ACTIVE', ended_at = NULL, lease_until = $2
         {FROM locked WHERE sessions.id = locked.id|WHERE id = $1} RETURNING sessions.id, lines";
-    CLOSE = "UPDATE sessions SET status = 'CLOSED', ended_at = $2, updated_at = $2 WHERE id = $1 AND status = 'ACTIVE'";
+    CLOSE = "UPDATE sessions SET status = 'CLOSED', ended_at = $2, updated_at = greatest(updated_at, $2)
+        WHERE id = $1 AND status = 'ACTIVE'";
     CLOSE_ENDED = "WITH ended AS (SELECT id FROM sessions WHERE status = 'ACTIVE' AND lease_until < $1
             ORDER BY {id|lease_until} LIMIT $2 FOR UPDATE SKIP LOCKED)
-        UPDATE sessions SET status = 'CLOSED', ended_at = $1, updated_at = $1 WHERE id IN (SELECT id FROM ended)";
+        UPDATE sessions SET status = 'CLOSED', ended_at = $1, updated_at = greatest(updated_at, $1)
+        WHERE id IN (SELECT id FROM ended)";
     FIND = "SELECT", COLUMNS, "FROM sessions WHERE id = $1";
     LIST = "SELECT", COLUMNS, ", {place|seq} FROM sessions
         WHERE owner = $1 AND {place|seq} < $2 AND ($3 IS NULL OR (world = $3 AND character = $4))

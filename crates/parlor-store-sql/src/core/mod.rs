@@ -1,6 +1,7 @@
 //! What every world needs besides its messages.
 
-pub(crate) mod housekeeping;
 pub(crate) mod presence;
+pub(crate) mod retention;
+pub(crate) mod size_samples;
 pub(crate) mod usage;
 pub(crate) mod witnesses;

@@ -16,9 +16,9 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::housekeeping::StoreSize;
 use parlor_ports::server::ServerWarning;
 use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
+use parlor_ports::store_size::StoreSize;
 use std::time::Duration;
 
 #[async_trait]

@@ -72,6 +72,14 @@ impl Archive for SqliteStore {
         .await
     }
 
+    async fn count_history(&self, filter: &HistoryFilter, limit: u32) -> PortResult<u64> {
+        let filter = filter.clone();
+        self.read("count what is old", move |conn| {
+            Ok(old_items(conn, &filter, ItemKey::START, limit)?.len() as u64)
+        })
+        .await
+    }
+
     async fn history(
         &self,
         filter: &HistoryFilter,

@@ -12,14 +12,16 @@ use super::travel::{WORLD, begun, made, move_id, step};
 use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_model::feed::PostKind;
-use parlor_model::{Conversation, words};
+use parlor_model::retention::RetentionState;
+use parlor_model::{Conversation, ConversationId, words};
 use parlor_ports::archive::{HistoryChange, HistoryFilter, HistoryItem, HistoryKind, Month};
 use parlor_ports::feeds::PostFilter;
-use parlor_ports::housekeeping::SizeSample;
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::page::Cursor;
 use parlor_ports::recall::{SearchRequest, Sort};
+use parlor_ports::retention::UsedThing;
 use parlor_ports::store::Store;
+use parlor_ports::store_size::SizeSample;
 use parlor_ports::travel::RunFilter;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -277,10 +279,16 @@ pub async fn a_notebook_expires_only_after_the_last_talk(store: Arc<dyn Store>) 
     assert_eq!(idle(now).await, 0, "she is connected");
     assert_eq!(store.close_session(chat, sessions::at(5)).await, Ok(true));
     assert_eq!([idle(sessions::at(5)).await, idle(now).await], [0, 1]);
-    assert_eq!(store.expire_notebooks(now, 10).await, Ok(false));
+    assert_eq!(store.expire_notebooks(now, 10).await, Ok(0));
+    record_use(&store, ann(), chat, sessions::at(7)).await;
     assert_eq!(store.delete_session(chat, ann()).await, Ok(true));
-    assert_eq!(store.expire_notebooks(sessions::at(2), 10).await, Ok(false));
-    assert_eq!(store.expire_notebooks(now, 10).await, Ok(true));
+    assert_eq!(store.expire_notebooks(sessions::at(2), 10).await, Ok(0));
+    assert_eq!(
+        store.expire_notebooks(sessions::at(7), 10).await,
+        Ok(0),
+        "she has used the chat since"
+    );
+    assert_eq!(store.expire_notebooks(now, 10).await, Ok(1));
     assert_eq!(store.memory(&anns()).await.expect("a read").notes, "");
 }
 
@@ -304,6 +312,66 @@ pub async fn idle_rooms_and_their_hosts_are_found(store: Arc<dyn Store>) {
         .expect("a write");
     assert_eq!(store.room_hosts_since(at(5)).await, Ok(vec![Uuid::max()]));
     assert_eq!(store.room_hosts_since(at(6)).await, Ok(Vec::new()));
+}
+
+async fn record_use(
+    store: &Arc<dyn Store>,
+    account: Uuid,
+    talk: ConversationId,
+    at: DateTime<Utc>,
+) {
+    let thing = UsedThing::Talk(talk);
+    assert_eq!(store.record_use(account, &thing, at).await, Ok(()));
+}
+
+pub async fn the_last_use_of_a_talk_never_moves_backwards(store: Arc<dyn Store>) {
+    let day = |days| at(0) + TimeDelta::days(days);
+    let chat = sessions::id(3);
+    sessions::begun(&store, 3, ann()).await;
+    sessions::begun(&store, 2, sessions::ben()).await;
+    let room = room_of_both(&store).await.id;
+    let is_idle = async |talk, before| store.is_idle(talk, before).await.expect("a read");
+
+    let begun_at = store
+        .session(chat)
+        .await
+        .expect("a read")
+        .expect("a chat")
+        .created_at;
+    assert_eq!(store.close_session(chat, day(-365)).await, Ok(true));
+    assert!(!is_idle(chat, begun_at).await);
+
+    for talk in [chat, room] {
+        record_use(&store, Uuid::max(), talk, day(5_000)).await;
+        assert!(is_idle(talk, day(5_000)).await, "a stranger doesn't count");
+        record_use(&store, ann(), talk, day(5_000)).await;
+        record_use(&store, ann(), talk, day(1)).await;
+        assert!(!is_idle(talk, day(5_000)).await);
+        assert!(is_idle(talk, day(5_001)).await);
+    }
+
+    // A use under a clock that is behind counts from the last trusted time.
+    let mut state = RetentionState::default();
+    state.observe_clock(day(6_000));
+    assert_eq!(store.replace_retention_state(0, &state).await, Ok(true));
+    record_use(&store, ann(), chat, day(1)).await;
+    assert!(!is_idle(chat, day(6_000)).await);
+}
+
+pub async fn only_one_process_replaces_a_revision_of_the_retention(store: Arc<dyn Store>) {
+    let mut state = RetentionState::default();
+    assert_eq!(store.retention_state().await, Ok((state.clone(), 0)));
+
+    for (revision, days) in [(0, 0), (1, 1)] {
+        state.observe_clock(at(0) + TimeDelta::days(days));
+        let tries = (0..4).map(|_| store.replace_retention_state(revision, &state));
+        let results = join_all(tries).await;
+        assert_eq!(results.iter().filter(|one| **one == Ok(true)).count(), 1);
+        assert_eq!(
+            store.retention_state().await,
+            Ok((state.clone(), revision + 1))
+        );
+    }
 }
 
 pub async fn sizes_are_kept_for_a_day(store: Arc<dyn Store>) {

@@ -422,6 +422,8 @@ macro_rules! store_passing_conformance {
             grants_end
             a_notebook_expires_only_after_the_last_talk
             idle_rooms_and_their_hosts_are_found
+            the_last_use_of_a_talk_never_moves_backwards
+            only_one_process_replaces_a_revision_of_the_retention
             sizes_are_kept_for_a_day
             a_grant_can_be_extended
             a_person_ends_their_own_grants

@@ -1,167 +1,145 @@
-//! Deletes what is older than its retention.
+//! Deletes what is older than the retention in force.
 //!
-//! Each step is a transaction that finds what it deletes, so the role needs neither a lease nor a memory: it may die
-//! at any point, and of several that run, one gets each item. An idle server only reads.
+//! The store holds that retention ([`RetentionState`]), so a process that starts with other settings or a wrong clock
+//! can't delete anything before the operator has had a day's notice.
 
+mod describe;
 mod policy;
+mod preview;
+mod sweep;
 
-pub use policy::{RetentionPolicy, RetentionSetting};
+pub use describe::{RetentionWait, describe_clock, describe_in_force, describe_notice};
+pub use policy::RetentionPolicy;
+pub use preview::ExpiryCounts;
 
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{Clock, ConversationStatus, World};
+use parlor_model::retention::{Retention, RetentionScope, RetentionState};
+use parlor_model::{Clock, World};
 use parlor_ports::PortResult;
-use parlor_ports::archive::{HistoryChange, HistoryFilter, HistoryKind};
+use parlor_ports::archive::HistoryChange;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
-use parlor_telemetry::metric;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use sweep::RetentionSweep;
 use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
-use uuid::Uuid;
 
 const ROUND_EVERY: Duration = Duration::from_secs(60);
+/// The pause between rounds while the operator may confirm something.
+const WAITING_ROUND_EVERY: Duration = Duration::from_secs(2);
 /// No index finds idle talks, since every line would have to update it.
 const TALKS_EVERY: TimeDelta = TimeDelta::hours(1);
 const RECLAIM_EVERY: TimeDelta = TimeDelta::days(1);
-/// Items in one step.
-const STEP_MAX: u32 = 100;
-/// The pause after a step is this many times as long as the step, up to a limit.
-const PAUSE_FACTOR: u32 = 2;
-const PAUSE_MAX: Duration = Duration::from_secs(1);
 
 pub struct RetentionRole {
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     policy: RetentionPolicy,
-    talks_due_at: DateTime<Utc>,
-    reclaim_due_at: DateTime<Utc>,
+    /// The state of the previous round, whose changes have been logged.
+    logged: RetentionState,
+    talks_swept: Option<(Retention, DateTime<Utc>)>,
+    reclaimed_at: Option<DateTime<Utc>>,
     has_room_to_reclaim: bool,
 }
 
 impl RetentionRole {
     pub fn new(store: Arc<dyn Store>, clock: Arc<dyn Clock>, policy: RetentionPolicy) -> Self {
-        let now = clock.now();
         Self {
             store,
             clock,
             policy,
-            talks_due_at: now,
-            reclaim_due_at: now,
+            logged: RetentionState::default(),
+            talks_swept: None,
+            reclaimed_at: None,
             has_room_to_reclaim: false,
         }
     }
 
     pub async fn run(mut self, worlds: Worlds, cancel: CancellationToken) {
         while let Some(done) = cancel.run_until_cancelled(self.round(&worlds.all())).await {
-            if let Err(error) = done {
-                tracing::warn!(%error, "what has expired can't be deleted, trying again in a minute");
-            }
-            cancel.run_until_cancelled(sleep(ROUND_EVERY)).await;
+            let pause = match done {
+                Ok(()) if self.logged.is_waiting() => WAITING_ROUND_EVERY,
+                Ok(()) => ROUND_EVERY,
+                Err(error) => {
+                    tracing::warn!(%error, "what has expired can't be deleted, trying again in a minute");
+                    ROUND_EVERY
+                }
+            };
+            cancel.run_until_cancelled(sleep(pause)).await;
         }
     }
 
     /// Deletes all that has expired by now.
     pub async fn round(&mut self, worlds: &[Arc<World>]) -> PortResult<()> {
         let now = self.clock.now();
+        let store = &*self.store.clone();
+        let state = self.policy.record(store, worlds, now).await?;
+        self.log_changes(&state, now).await?;
+        if state.clock_in_doubt().is_some() {
+            return Ok(());
+        }
+
         for world in worlds {
-            let Some(before) = self.policy.of(world).cutoff(now) else {
-                continue;
-            };
-            for kind in HistoryKind::ALL {
-                self.expire(&HistoryFilter {
-                    world: world.name.clone(),
-                    kind,
-                    before,
-                })
-                .await?;
+            let scope = RetentionScope::World(world.name.clone());
+            let retention = state.in_force(&scope);
+            if let Some(sweep) = RetentionSweep::new(store, scope, retention, now) {
+                self.has_room_to_reclaim |= sweep.run().await?;
             }
         }
-        if let Some(before) = self.policy.talks.cutoff(now)
-            && self.talks_due_at <= now
-        {
-            self.expire_chats(before).await?;
-            self.expire_rooms(before).await?;
-            while gently(self.store.expire_notebooks(before, STEP_MAX)).await? {}
-            self.talks_due_at = now + TALKS_EVERY;
+
+        let retention = state.in_force(&RetentionScope::Talks);
+        let is_due = self
+            .talks_swept
+            .is_none_or(|(then, at)| then != retention || (now - at).abs() >= TALKS_EVERY);
+        if is_due {
+            if let Some(sweep) = RetentionSweep::new(store, RetentionScope::Talks, retention, now) {
+                sweep.run().await?;
+            }
+            self.talks_swept = Some((retention, now));
         }
-        if self.has_room_to_reclaim && self.reclaim_due_at <= now {
-            self.reclaim_due_at = now + RECLAIM_EVERY;
-            self.store.reclaim_space(HistoryChange::Expired).await?;
+
+        let may_reclaim = self
+            .reclaimed_at
+            .is_none_or(|at| (now - at).abs() >= RECLAIM_EVERY);
+        if self.has_room_to_reclaim && may_reclaim {
+            self.reclaimed_at = Some(now);
+            store.reclaim_space(HistoryChange::Expired).await?;
             self.has_room_to_reclaim = false;
         }
         Ok(())
     }
 
-    async fn expire(&mut self, filter: &HistoryFilter) -> PortResult<()> {
-        loop {
-            let deleted = gently(self.store.expire_history(filter, STEP_MAX)).await?;
-            count(filter.kind.as_str(), deleted);
-            self.has_room_to_reclaim |= deleted > 0;
-            if deleted < STEP_MAX as usize {
-                return Ok(());
+    /// Logs new notices, rules that have changed, and jumps of the clock, whichever process has stored them.
+    async fn log_changes(&mut self, state: &RetentionState, now: DateTime<Utc>) -> PortResult<()> {
+        for (scope, rule) in state.rules() {
+            let earlier = self.logged.rule(&scope);
+            if earlier.is_some_and(|earlier| earlier.in_force != rule.in_force) {
+                tracing::warn!("the retention for {scope} is now {}", rule.in_force);
+            }
+
+            let known = earlier.and_then(|earlier| earlier.notice);
+            let new = rule.notice.filter(|notice| {
+                known.is_none_or(|known| known.takes_effect_at() != notice.takes_effect_at())
+            });
+            if let Some(notice) = new {
+                let wait = describe_notice(&*self.store, &scope, notice, now).await?;
+                tracing::warn!("{}: {}", wait.what, wait.remedy);
             }
         }
-    }
 
-    /// As if their owners deleted them, so summaries go too and webhooks are told.
-    async fn expire_chats(&self, before: DateTime<Utc>) -> PortResult<()> {
-        let mut after = Uuid::nil();
-        loop {
-            let idle = self.store.idle_chats(before, after, STEP_MAX).await?;
-            let Some(last) = idle.last() else {
-                return Ok(());
-            };
-            after = last.id.0;
-            for talk in idle {
-                // Its owner may have come back meanwhile.
-                let chat = self.store.session(talk.id).await?;
-                if chat.is_some_and(|chat| {
-                    chat.status == ConversationStatus::Closed && chat.updated_at < before
-                }) {
-                    let is_deleted = gently(self.store.delete_session(talk.id, talk.owner)).await?;
-                    count("talks", is_deleted.into());
-                }
+        let what_waits = |state| describe_clock(state).map(|wait| wait.what);
+        match describe_clock(state) {
+            Some(wait) if Some(&wait.what) != what_waits(&self.logged).as_ref() => {
+                tracing::warn!("{}: {}", wait.what, wait.remedy);
             }
-        }
-    }
-
-    async fn expire_rooms(&self, before: DateTime<Utc>) -> PortResult<()> {
-        let mut after = Uuid::nil();
-        loop {
-            let idle = self.store.idle_rooms(before, after, STEP_MAX).await?;
-            let Some(last) = idle.last() else {
-                return Ok(());
-            };
-            after = last.id.0;
-            // A host that was killed stays in its rooms until somebody opens them.
-            let hosts = self.store.room_hosts_since(before).await?;
-            for talk in idle {
-                let Some(room) = self.store.room(talk.id).await? else {
-                    continue;
-                };
-                let is_visited = room
-                    .members
-                    .iter()
-                    .flat_map(|member| &member.hosts)
-                    .any(|host| hosts.contains(host));
-                if room.updated_at < before && !is_visited {
-                    gently(self.store.delete_room(talk.id)).await?;
-                    count("talks", 1);
-                }
+            None if self.logged.clock_in_doubt().is_some() => {
+                tracing::warn!("deletion no longer waits for the clock");
             }
+            _ => {}
         }
+
+        self.logged = state.clone();
+        Ok(())
     }
-}
-
-/// Takes a step, then leaves the store to the others for a while.
-async fn gently<T>(step: impl Future<Output = T>) -> T {
-    let began = Instant::now();
-    let result = step.await;
-    sleep((began.elapsed() * PAUSE_FACTOR).min(PAUSE_MAX)).await;
-    result
-}
-
-fn count(kind: &'static str, deleted: usize) {
-    metrics::counter!(metric::EXPIRED, "kind" => kind).increment(deleted as u64);
 }

@@ -1,85 +1,108 @@
-//! How long a server keeps what: a world's file, the operator's settings, and the rule that an upgrade deletes nothing.
+//! The retention that one process asks for, from its settings and its worlds' files, and how that reaches the store.
 
-use parlor_model::retention::Retention;
+use super::preview;
+use chrono::{DateTime, Utc};
+use parlor_model::retention::{
+    Retention, RetentionRequest, RetentionScope, RetentionSetting, RetentionState,
+};
 use parlor_model::{Slug, World};
-use serde::{Deserialize, Serialize};
+use parlor_ports::store::Store;
+use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-/// What the operator says about the worlds' own life.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
-pub enum RetentionSetting {
-    /// As each world's file says, in any store.
-    World,
-    All(Retention),
-}
-
-impl TryFrom<String> for RetentionSetting {
-    type Error = String;
-    fn try_from(text: String) -> Result<Self, String> {
-        if text == "world" {
-            return Ok(Self::World);
-        }
-        text.parse()
-            .map(Self::All)
-            .map_err(|invalid| format!("{invalid}, or world for what each world's file says"))
-    }
-}
-
-impl From<RetentionSetting> for String {
-    fn from(setting: RetentionSetting) -> Self {
-        match setting {
-            RetentionSetting::World => "world".to_owned(),
-            RetentionSetting::All(retention) => retention.into(),
-        }
-    }
-}
+/// How often a change is tried while other processes change the state too.
+const TRIES_MAX: usize = 100;
 
 #[derive(Debug, Clone, Default)]
 pub struct RetentionPolicy {
+    /// For the worlds' own life; `None` if the process has no such setting.
     pub setting: Option<RetentionSetting>,
-    /// For people's talks and notebooks.
-    pub talks: Retention,
+    /// For people's talks and notebooks, likewise.
+    pub talks: Option<Retention>,
     /// In a store that predates retention: the bounds of the bundled worlds, which its operator never chose. They are
-    /// told by name and value, since an upgrade also changes the files of a checkout.
+    /// recognized by name and value, since an upgrade also changes the files of a checkout.
     pub came_by_upgrade: BTreeMap<Slug, Retention>,
 }
 
 impl RetentionPolicy {
-    pub fn of(&self, world: &World) -> Retention {
-        match self.setting {
-            Some(RetentionSetting::All(retention)) => retention,
-            None if self.came_by_upgrade.get(&world.name) == Some(&world.retention) => {
-                Retention::Keep
+    /// Records the time and what this process asks for, and returns the state that results. Writes only if that differs
+    /// from the stored one.
+    pub async fn record(
+        &self,
+        store: &dyn Store,
+        worlds: &[Arc<World>],
+        now: DateTime<Utc>,
+    ) -> PortResult<RetentionState> {
+        for _ in 0..TRIES_MAX {
+            let (stored, revision) = store.retention_state().await?;
+            let mut state = stored.clone();
+            state.observe_clock(now);
+
+            for (scope, request) in self.requests(&stored, worlds) {
+                let is_new = stored.rule(&scope).is_none() && request.retention != Retention::Keep;
+                if is_new && preview::is_empty(store, &scope, now).await? {
+                    state.adopt(&scope, request);
+                } else {
+                    state.request(&scope, request, now);
+                }
             }
-            None | Some(RetentionSetting::World) => world.retention,
+            if state
+                .notices()
+                .all(|(scope, _)| scope == RetentionScope::Talks)
+            {
+                state.setting = self.setting.or(state.setting);
+            }
+
+            if state == stored || store.replace_retention_state(revision, &state).await? {
+                return Ok(state);
+            }
         }
+        let why = "other processes keep changing it: give them all the same settings";
+        Err(PortError::terminal("can't store the retention", why))
     }
 
-    /// For the operator: what is kept of these worlds, and how to change it.
-    pub fn in_words<'w>(&self, worlds: impl IntoIterator<Item = &'w World>) -> String {
-        let mut bounds = Vec::new();
-        for world in worlds {
-            if self.of(world) != Retention::Keep {
-                bounds.push(format!("{} of {}", self.of(world), world.name));
-            }
-        }
-        if self.talks != Retention::Keep {
-            bounds.push(format!("{} of people's talks", self.talks));
-        }
-        let kept = if bounds.is_empty() {
-            "everything".to_owned()
-        } else {
-            format!("{}; the rest for ever", bounds.join(", "))
+    fn requests(
+        &self,
+        state: &RetentionState,
+        worlds: &[Arc<World>],
+    ) -> Vec<(RetentionScope, RetentionRequest)> {
+        let of_worlds = worlds.iter().filter_map(|world| {
+            let request = self.request_for(state, world)?;
+            Some((RetentionScope::World(world.name.clone()), request))
+        });
+        let of_talks = self.talks.map(|retention| RetentionRequest {
+            retention,
+            overrides_file: true,
+            is_explicit: true,
+        });
+        of_worlds
+            .chain(of_talks.map(|request| (RetentionScope::Talks, request)))
+            .collect()
+    }
+
+    /// `None` if this process has no setting, and an earlier one's setting decides.
+    fn request_for(&self, state: &RetentionState, world: &World) -> Option<RetentionRequest> {
+        let rule = state.rule(&RetentionScope::World(world.name.clone()));
+        let setting = match (self.setting, rule) {
+            (Some(own), _) => Some(own),
+            (None, Some(rule)) if rule.overrides_file => return None,
+            (None, Some(_)) => state
+                .setting
+                .filter(|last| *last == RetentionSetting::World),
+            (None, None) => state.setting,
         };
-        match self.setting {
-            Some(_) => format!("{kept} (the setting 'retention')"),
-            None if self.came_by_upgrade.is_empty() => {
-                format!("{kept} (to change: PARLOR_RETENTION=30d, or =keep)")
-            }
-            None => format!(
-                "{kept}, as before the upgrade (PARLOR_RETENTION=30d deletes what is older, =world as each file says)"
-            ),
-        }
+
+        let came_by_upgrade = self.came_by_upgrade.get(&world.name) == Some(&world.retention);
+        let retention = match setting {
+            Some(RetentionSetting::All(retention)) => retention,
+            None if came_by_upgrade => Retention::Keep,
+            None | Some(RetentionSetting::World) => world.retention,
+        };
+        Some(RetentionRequest {
+            retention,
+            overrides_file: matches!(setting, Some(RetentionSetting::All(_))),
+            is_explicit: self.setting.is_some(),
+        })
     }
 }

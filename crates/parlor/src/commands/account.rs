@@ -1,5 +1,7 @@
 //! `parlor account`: the people who sign in. Works beside a running server.
 
+mod relink;
+
 use super::store_reader::{self, StoreAccess};
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
@@ -61,6 +63,11 @@ pub(crate) enum AccountCommand {
         /// The account's username
         username: String,
     },
+    /// Give people their accounts back after the address of your identity provider has changed
+    #[command(
+        after_help = "Example:\n  parlor account relink --from https://old.example/realms/game"
+    )]
+    Relink(relink::RelinkArgs),
     /// Delete an account and all its data permanently
     Remove {
         /// The account's username
@@ -99,6 +106,7 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
         AccountCommand::Password { username } => password(&*store, &username).await,
+        AccountCommand::Relink(args) => relink::run(config, &*store, args).await,
         AccountCommand::Remove { username, .. } => remove(&*store, &*cache, &username).await,
     };
     store.close().await;

@@ -127,9 +127,8 @@ pub(crate) async fn run(
             findings.extend(of_store);
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
             if is_well {
-                findings.extend(
-                    storage::findings(&config.settings, &*store, &worlds, clock.now()).await,
-                );
+                findings.extend(storage::findings(&*store, clock.now()).await);
+                findings.extend(people::issuer(config, &*store).await);
                 match roles::RunningRoles::read(&*store, clock.now()).await {
                     Ok(roles) => usable_store = Some((store, roles)),
                     Err(finding) => findings.push(finding),

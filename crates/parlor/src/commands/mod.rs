@@ -23,6 +23,7 @@ pub(crate) mod play;
 pub(crate) mod prompt;
 pub(crate) mod ready;
 pub(crate) mod replay;
+pub(crate) mod retention;
 mod role_names;
 pub(crate) mod run;
 pub(crate) mod seed;

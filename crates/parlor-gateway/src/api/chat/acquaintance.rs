@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use crate::api::chat::endpoint::find;
-use crate::auth::Person;
+use crate::auth::{Person, last_use};
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
@@ -11,6 +11,7 @@ use parlor_model::session::character_id;
 use parlor_model::{Slug, World};
 use parlor_ports::chat::ChatError;
 use parlor_ports::memories::Acquaintance;
+use parlor_ports::retention::UsedThing;
 use parlor_ports::sessions::SessionFilter;
 use uuid::Uuid;
 
@@ -44,7 +45,7 @@ pub(super) async fn known(
 }
 
 /// Finds a character that may remember the person, in `world` or in any: one of a world with chats or rooms, one of
-/// their companions, or one whom they have met.
+/// their companions, or one whom they have met. This counts as a use of the notebook.
 pub(super) async fn remembering(
     app: &AppState,
     person: &Person,
@@ -60,13 +61,15 @@ pub(super) async fn remembering(
     if found.len() > 1 {
         found = narrowed_to_met(app, id, found).await?;
     }
-    let unknown = || ChatError::UnknownCharacter(excerpt(id)).into();
-    match found.into_iter().next() {
-        Some(of) => Ok(of),
+
+    let of = match found.into_iter().next() {
+        Some(of) => of,
         None => Some(known(app, person, id).await?)
             .filter(is_meant)
-            .ok_or_else(unknown),
-    }
+            .ok_or_else(|| ChatError::UnknownCharacter(excerpt(id)))?,
+    };
+    last_use::record(&app.auth, of.owner, UsedThing::Notebook(of.world.clone()));
+    Ok(of)
 }
 
 /// The person's own character with this id or slug, or else those of each world, chat worlds first.

@@ -6,7 +6,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
-use parlor_ports::housekeeping::StoreGrowth;
+use parlor_ports::store_size::StoreGrowth;
 use serde::Serialize;
 use utoipa::ToSchema;
 

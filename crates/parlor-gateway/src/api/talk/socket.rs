@@ -2,12 +2,13 @@
 
 use super::client::{ClientEvent, TalkClient};
 use super::seat::{ClientRequest, TalkSeat};
-use crate::auth::SignInWatch;
+use crate::auth::{SignInWatch, last_use};
 use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::{Utf8Bytes, WebSocket};
 use parlor_model::room::NamedRoomLine;
 use parlor_ports::chat::ChatError;
+use parlor_ports::retention::UsedThing;
 use parlor_ports::rooms::{RoomError, SentRoomLine};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
@@ -30,12 +31,21 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
 
     /// Sends the `first` frame, and serves the connection until either side ends it.
     pub(crate) async fn serve(mut self: Box<Self>, first: Utf8Bytes, signed_in: &SignInWatch) {
+        self.record_use();
         let ended = match Box::pin(self.begin(first)).await {
             Ok(()) => self.run(signed_in).await,
             ended => ended,
         };
+
+        self.record_use();
         self.client.seat.leave().await;
         Box::pin(self.socket.end(ended)).await;
+    }
+
+    fn record_use(&self) {
+        let seat = &self.client.seat;
+        let slot = seat.slot();
+        last_use::record(seat.parts().auth, slot.account, UsedThing::Talk(slot.talk));
     }
 
     async fn begin(&mut self, first: Utf8Bytes) -> Result<(), Ending> {

@@ -4,6 +4,7 @@ use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, DoctorArgs, Finding};
 use chrono::{DateTime, Utc};
 use parlor_gateway::GrpcCourier;
+use parlor_gateway::auth::issuer_addresses::describe_change;
 use parlor_gateway::auth::{TokenError, Verifier};
 use parlor_model::World;
 use parlor_model::world::Access;
@@ -52,6 +53,13 @@ pub(super) async fn findings(
         }
     }
     findings
+}
+
+/// Have people signed in through an address of the issuer that no longer leads to their accounts?
+pub(super) async fn issuer(config: &Config, store: &dyn Store) -> Option<Finding> {
+    let known = store.issuers().await.ok()?;
+    let (what, remedy) = describe_change(&known, config.settings.issuer_url())?;
+    Some(Finding::bad("issuer", what, remedy))
 }
 
 /// Does the auth role answer, with public keys for verifying tokens?

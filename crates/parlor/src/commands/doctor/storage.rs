@@ -1,31 +1,24 @@
 //! How large is the store, how long will its room last, what does it keep, and does anything hold it up?
 
 use super::Finding;
+use crate::commands::retention;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::World;
 use parlor_ports::PortResult;
-use parlor_ports::housekeeping::StoreGrowth;
 use parlor_ports::store::{LIVE_VIEW_PATIENCE, Store};
-use parlor_server::config::Settings;
-use parlor_server::worlds;
-use std::sync::Arc;
+use parlor_ports::store_size::StoreGrowth;
 
 const DAYS_LEFT_MIN: f64 = 7.0;
 /// A rate from a shorter time is shown, but fails no check.
 const TRUSTED_SPAN: TimeDelta = TimeDelta::hours(1);
 
-pub(super) async fn findings(
-    settings: &Settings,
-    store: &dyn Store,
-    worlds: &[Arc<World>],
-    now: DateTime<Utc>,
-) -> Vec<Finding> {
+pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Finding> {
     if !store.keeps_lines() {
         return Vec::new();
     }
     let look = async {
         let growth = StoreGrowth::of(store.size().await?, &store.size_samples().await?, now);
-        let mut findings = vec![size(&growth), retention(settings, store, worlds).await?];
+        let mut findings = vec![size(&growth)];
+        findings.extend(retention_findings(store, now).await?);
         let delay = store.live_view_delay(LIVE_VIEW_PATIENCE).await?;
         findings.extend(delay.map(|delay| Finding::bad("live", delay.what, delay.remedy)));
         PortResult::Ok(findings)
@@ -34,28 +27,18 @@ pub(super) async fn findings(
         .unwrap_or_else(|error| vec![Finding::bad("size", error, "check the store")])
 }
 
-/// Of the worlds that are named, and of the bundled ones that the store has seen.
-async fn retention(
-    settings: &Settings,
-    store: &dyn Store,
-    named: &[Arc<World>],
-) -> PortResult<Finding> {
-    let mut known = named.to_vec();
-    let mut others = Vec::new();
-    for name in store.worlds().await? {
-        if named.iter().all(|world| world.name != name) {
-            match worlds::load_bundled(name.as_str()) {
-                Ok(world) => known.push(world),
-                Err(_) => others.push(name.to_string()),
-            }
+/// Reports what the servers have recorded in the store, whatever this process's own settings are.
+async fn retention_findings(store: &dyn Store, now: DateTime<Utc>) -> PortResult<Vec<Finding>> {
+    let (kept, waits) = retention::status(store, now).await?;
+    let mut findings = vec![Finding::good("retention", kept)];
+    findings.extend(waits.into_iter().map(|wait| {
+        if wait.needs_attention {
+            Finding::bad("retention", wait.what, wait.remedy)
+        } else {
+            Finding::good("retention", wait.what)
         }
-    }
-    let policy = settings.retention_policy(store).await?;
-    let mut detail = format!("keeps {}", policy.in_words(known.iter().map(Arc::as_ref)));
-    if !others.is_empty() {
-        detail += &format!("; unknown without --world FILE: {}", others.join(", "));
-    }
-    Ok(Finding::good("retention", detail))
+    }));
+    Ok(findings)
 }
 
 fn size(growth: &StoreGrowth) -> Finding {
@@ -74,8 +57,8 @@ fn size(growth: &StoreGrowth) -> Finding {
     };
     let detail = format!("{:.1} MB, {rate}{outlook}", growth.size.bytes as f64 / 1e6);
     if growth.span >= TRUSTED_SPAN && days.is_some_and(|days| days < DAYS_LEFT_MIN) {
-        let remedy =
-            "shorten the setting 'retention', move old months out (`parlor archive`), or make room";
+        let remedy = "shorten the setting 'retention' and run `parlor retention --confirm`, move old months to another disk \
+             (`parlor archive --dir DIR`), or make room";
         return Finding::bad("size", detail, remedy);
     }
     Finding::good("size", detail)

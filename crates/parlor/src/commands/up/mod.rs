@@ -21,6 +21,7 @@ use parlor_server::process::server::Server;
 use parlor_server::process::wiring::{self, ProcessKind, ServerParts};
 use parlor_server::process::workers::Starts;
 use parlor_server::telemetry::traces;
+use parlor_workers::retention::describe_in_force;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -50,7 +51,8 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         opener.reopen().await;
         bundled = Some(Arc::new(opener));
     }
-    banner(&server.parts, address, &config.keys()?, starts)?;
+    let kept = kept_in_words(&server.parts).await;
+    banner(&server.parts, address, &config.keys()?, starts, kept)?;
     if !args.quiet {
         let printing = transcript(server.parts.store.clone(), from, server.shutdown());
         server.lifecycle.helper(printing);
@@ -60,11 +62,29 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     Ok(ExitStatus::Success)
 }
 
+/// Describes the retention in force for the worlds that run. `None` if the store keeps no lines, or doesn't answer.
+async fn kept_in_words(parts: &ServerParts) -> Option<String> {
+    let store = &*parts.store;
+    if !store.keeps_lines() {
+        return None;
+    }
+    let (state, _) = store.retention_state().await.ok()?;
+    let worlds = parts.runner.worlds().names();
+
+    let kept = describe_in_force(store, &state, |name| worlds.contains(name));
+    let mut kept = kept.await.ok()?;
+    if state.is_waiting() {
+        kept += "\n             deletion is waiting: `parlor retention` says why, and what will be deleted";
+    }
+    Some(kept)
+}
+
 fn banner(
     parts: &ServerParts,
     address: SocketAddr,
     keys: &ProviderKeys,
     starts: Starts,
+    kept: Option<String>,
 ) -> anyhow::Result<()> {
     let terminal = Terminal::stdout();
     let worlds = parts.runner.worlds().all();
@@ -76,8 +96,7 @@ fn banner(
         redact(&parts.settings.bus),
         redact(&parts.settings.store)
     ))?;
-    if parts.store.keeps_lines() {
-        let kept = parts.retention.in_words(worlds.iter().map(Arc::as_ref));
+    if let Some(kept) = kept {
         say(&format!("  keeps      {kept}"))?;
     }
     if let Some(notice) = parts.settings.chain_notice() {

@@ -113,10 +113,9 @@ pub(crate) async fn run(
     let bus = redact(&settings.bus);
     let store = redact(&settings.store);
     say(&format!("  runs on    bus {bus} · store {store}"))?;
-    let kept = parts
-        .retention
-        .in_words(parts.worlds.iter().map(Arc::as_ref));
-    say(&format!("  keeps      {kept}"))?;
+    if let Some(kept) = super::kept_in_words(&parts).await {
+        say(&format!("  keeps      {kept}"))?;
+    }
     if let Some(notice) = settings.chain_notice() {
         say(&format!("  chains     {notice}"))?;
     }

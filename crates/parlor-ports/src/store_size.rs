@@ -1,12 +1,9 @@
-//! The housekeeping port: how large a store is, what has left it, and which of people's data has been left alone.
+//! How large a store is, and how fast it grows.
 
-use crate::archive::{HistoryKind, Month};
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_macros::delegable;
-use parlor_model::{ConversationId, Slug};
-use uuid::Uuid;
 
 /// How long samples of the size are kept.
 pub const SIZE_SAMPLES_FOR: TimeDelta = TimeDelta::hours(25);
@@ -64,66 +61,14 @@ impl StoreGrowth {
     }
 }
 
-/// What is out of the store, of one world, kind and month.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct RemovedMonth {
-    pub month: Month,
-    pub removed: u64,
-    /// Those among them that are in archives. The others have expired.
-    pub archived: u64,
-}
-
-/// A chat or a room.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct IdleTalk {
-    pub id: ConversationId,
-    pub owner: Uuid,
-}
-
 #[async_trait]
 #[delegable]
-pub trait Housekeeping: Send + Sync {
-    /// True if the store was made by a version that kept everything.
-    async fn predates_retention(&self) -> PortResult<bool>;
-
-    /// Oldest first.
-    async fn removed_months(
-        &self,
-        world: &Slug,
-        kind: HistoryKind,
-    ) -> PortResult<Vec<RemovedMonth>>;
-
-    /// The world and month of a conversation or post that is in an archive.
-    async fn archived_in(&self, id: Uuid) -> PortResult<Option<(Slug, Month)>>;
-
+pub trait SizeSamples: Send + Sync {
     /// Oldest first.
     async fn size_samples(&self) -> PortResult<Vec<SizeSample>>;
 
     /// Also forgets those that are not within [`SIZE_SAMPLES_FOR`] before it.
     async fn add_size_sample(&self, sample: SizeSample) -> PortResult<()>;
-
-    /// Closed chats that nobody has opened or written in from `before` on, by id, after `after`.
-    async fn idle_chats(
-        &self,
-        before: DateTime<Utc>,
-        after: Uuid,
-        limit: u32,
-    ) -> PortResult<Vec<IdleTalk>>;
-
-    /// The same for rooms, whether or not somebody is connected.
-    async fn idle_rooms(
-        &self,
-        before: DateTime<Utc>,
-        after: Uuid,
-        limit: u32,
-    ) -> PortResult<Vec<IdleTalk>>;
-
-    /// The processes that are known to have held connections to rooms from then on.
-    async fn room_hosts_since(&self, since: DateTime<Utc>) -> PortResult<Vec<Uuid>>;
-
-    /// Deletes up to `limit` entries of notebooks and as many memories, if they are older than `before` and their person
-    /// has no talk or line left in that world: until then they also say what is forgotten. False if there were none.
-    async fn expire_notebooks(&self, before: DateTime<Utc>, limit: u32) -> PortResult<bool>;
 }
 
 #[cfg(test)]

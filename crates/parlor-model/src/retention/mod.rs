@@ -1,5 +1,11 @@
 //! How long something is kept, as people write it: `keep`, `36h`, `7d`, `8w`, `1y`.
 
+mod clock;
+mod state;
+
+pub use clock::{ClockJump, ClockRecord};
+pub use state::{RetentionNotice, RetentionRequest, RetentionRule, RetentionScope, RetentionState};
+
 use chrono::{DateTime, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -24,6 +30,14 @@ pub enum Retention {
 pub struct InvalidRetention(String);
 
 impl Retention {
+    pub fn is_shorter_than(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::Keep, _) => false,
+            (Self::Hours(_), Self::Keep) => true,
+            (Self::Hours(own), Self::Hours(other)) => own < other,
+        }
+    }
+
     /// What is older than this has expired.
     pub fn cutoff(self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         match self {
@@ -72,6 +86,36 @@ impl TryFrom<String> for Retention {
 impl From<Retention> for String {
     fn from(retention: Retention) -> Self {
         retention.to_string()
+    }
+}
+
+/// What the operator says about the worlds' own life.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub enum RetentionSetting {
+    /// As each world's file says, in any store.
+    World,
+    All(Retention),
+}
+
+impl TryFrom<String> for RetentionSetting {
+    type Error = String;
+    fn try_from(text: String) -> Result<Self, String> {
+        if text == "world" {
+            return Ok(Self::World);
+        }
+        text.parse()
+            .map(Self::All)
+            .map_err(|invalid| format!("{invalid}, or world for what each world's file says"))
+    }
+}
+
+impl From<RetentionSetting> for String {
+    fn from(setting: RetentionSetting) -> Self {
+        match setting {
+            RetentionSetting::World => "world".to_owned(),
+            RetentionSetting::All(retention) => retention.into(),
+        }
     }
 }
 

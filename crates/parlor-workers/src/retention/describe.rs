@@ -1,0 +1,123 @@
+//! Describes the stored retention to the operator. The log, the banner, `doctor` and `parlor retention` share these words.
+
+use super::ExpiryCounts;
+use chrono::{DateTime, Utc};
+use parlor_model::Slug;
+use parlor_model::retention::{
+    Retention, RetentionNotice, RetentionRule, RetentionScope, RetentionState,
+};
+use parlor_ports::PortResult;
+use parlor_ports::store::Store;
+
+/// A reason why deletion waits.
+pub struct RetentionWait {
+    pub what: String,
+    pub remedy: &'static str,
+    /// True if data will be deleted, or deletion won't resume soon, unless the operator acts.
+    pub needs_attention: bool,
+}
+
+/// What is kept of people's talks and of the worlds that `is_shown` accepts, and how to change that.
+pub async fn describe_in_force(
+    store: &dyn Store,
+    state: &RetentionState,
+    is_shown: impl Fn(&Slug) -> bool,
+) -> PortResult<String> {
+    let rules: Vec<(RetentionScope, RetentionRule)> = state
+        .rules()
+        .filter(|(scope, _)| match scope {
+            RetentionScope::World(name) => is_shown(name),
+            RetentionScope::Talks => true,
+        })
+        .collect();
+    let bounds: Vec<_> = rules
+        .iter()
+        .filter(|(_, rule)| rule.in_force != Retention::Keep)
+        .map(|(scope, rule)| format!("{} of {scope}", rule.in_force))
+        .collect();
+    let kept = if bounds.is_empty() {
+        "everything".to_owned()
+    } else {
+        format!("{}; the rest for ever", bounds.join(", "))
+    };
+
+    let is_set = |(scope, rule): &(RetentionScope, RetentionRule)| {
+        *scope != RetentionScope::Talks && rule.overrides_file
+    };
+    Ok(if state.setting.is_some() || rules.iter().any(is_set) {
+        format!("{kept} (the setting 'retention', which the store remembers)")
+    } else if store.predates_retention().await? {
+        format!(
+            "{kept}, as before the upgrade (PARLOR_RETENTION=30d deletes what is older, =world as each file says)"
+        )
+    } else {
+        format!("{kept} (to change: PARLOR_RETENTION=30d, or =keep)")
+    })
+}
+
+/// Describes a shorter retention that is announced, with what it will delete.
+pub async fn describe_notice(
+    store: &dyn Store,
+    scope: &RetentionScope,
+    notice: RetentionNotice,
+    now: DateTime<Utc>,
+) -> PortResult<RetentionWait> {
+    let retention = notice.request.retention;
+    let at = notice.takes_effect_at().max(now);
+    let counts = ExpiryCounts::preview(store, scope, retention, at).await?;
+
+    let what = format!(
+        "a retention of {retention} is announced for {scope}. It takes effect at {} if a server still asks for it, and \
+         will then delete {}",
+        minute(at),
+        in_brackets(&counts)
+    );
+    let remedy = match scope {
+        RetentionScope::World(_) => {
+            "to apply it now, run `parlor retention --confirm`; to withdraw it, restart with a longer `retention`, such as keep"
+        }
+        RetentionScope::Talks => {
+            "to apply it now, run `parlor retention --confirm`; to withdraw it, restart with a longer `talk_retention`, such as keep"
+        }
+    };
+    Ok(RetentionWait {
+        what,
+        remedy,
+        needs_attention: !counts.is_empty(),
+    })
+}
+
+/// Describes the jump of the clock that holds up deletion, if there is one.
+pub fn describe_clock(state: &RetentionState) -> Option<RetentionWait> {
+    let clock = state.clock_in_doubt()?;
+    let jump = clock.jump?;
+    let cause = if jump.to > jump.from {
+        "the clock has jumped forwards, or no server ran,"
+    } else {
+        "the clock has jumped backwards"
+    };
+
+    let what = format!(
+        "{cause} from {} to {}, so nothing is deleted before {}",
+        minute(jump.from),
+        minute(jump.to),
+        minute(clock.waits_until()?)
+    );
+    Some(RetentionWait {
+        what,
+        remedy: "correct the clock if it is wrong; if it is right, `parlor retention --confirm-clock` ends the wait",
+        needs_attention: jump.to < clock.trusted_at,
+    })
+}
+
+fn in_brackets(counts: &ExpiryCounts) -> String {
+    if counts.is_empty() {
+        "nothing yet".to_owned()
+    } else {
+        format!("what is older ({counts})")
+    }
+}
+
+pub(super) fn minute(at: DateTime<Utc>) -> String {
+    at.format("%Y-%m-%d %H:%M UTC").to_string()
+}

@@ -1,0 +1,87 @@
+//! `parlor account relink`: lets an issuer's tokens open the accounts that were made under its earlier address.
+
+use anyhow::{Context, bail, ensure};
+use parlor_console::output::say;
+use parlor_gateway::auth::is_account_of;
+use parlor_ports::PortResult;
+use parlor_ports::accounts::ACCOUNTS_MAX;
+use parlor_ports::store::Store;
+use parlor_server::config::Config;
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct RelinkArgs {
+    /// The earlier value of the setting `issuer.url`
+    #[arg(long, value_name = "URL")]
+    from: String,
+    /// The new address [default: the setting `issuer.url`]
+    #[arg(long, value_name = "URL")]
+    to: Option<String>,
+    /// Link nothing, undo an earlier link, and stop the warnings about this address; no account is deleted
+    #[arg(long, conflicts_with = "to")]
+    forget: bool,
+}
+
+pub(super) async fn run(
+    config: &Config,
+    store: &dyn Store,
+    args: RelinkArgs,
+) -> anyhow::Result<()> {
+    let from = args.from.trim_end_matches('/');
+    let known: Vec<_> = store
+        .issuers()
+        .await?
+        .into_iter()
+        .map(|one| one.url)
+        .collect();
+    let is_known = known.iter().any(|url| url == from);
+    if !is_known && (args.forget || !has_accounts(store, from).await?) {
+        let hint = if known.is_empty() {
+            "start the server with that address once, and sign in".to_owned()
+        } else {
+            format!("the known addresses are {}", known.join(", "))
+        };
+        bail!("nobody is known to have signed in through '{from}': {hint}");
+    }
+
+    if args.forget {
+        store.forget_issuer(from).await?;
+        return say(&format!(
+            "forgotten: {from}. Its accounts stay, and only its own tokens open them"
+        ));
+    }
+
+    let to = args.to.as_deref().or(config.settings.issuer_url());
+    let to =
+        to.context("the setting 'issuer.url' is not set here: name the new address with --to")?;
+    let to = to.trim_end_matches('/');
+    ensure!(
+        to.starts_with("https://") || to.starts_with("http://"),
+        "'{to}' is not a URL: write https://host/path"
+    );
+    ensure!(
+        to != from,
+        "'{to}' is the current address: give the earlier one with --from"
+    );
+
+    store.relink_issuer(from, to).await?;
+    say(&format!(
+        "tokens of {to} now open the accounts that were made through {from}. Whoever has an account under both addresses \
+         gets the older one; the other stays until you remove it. To undo this, run the same command with --forget"
+    ))
+}
+
+/// Looks for an account of an issuer that an earlier version of Parlor has not recorded.
+async fn has_accounts(store: &dyn Store, issuer: &str) -> PortResult<bool> {
+    let mut after = None;
+    loop {
+        let mut page = store.accounts(after.as_ref(), ACCOUNTS_MAX).await?;
+        // The backend's accounts have an empty source.
+        if !issuer.is_empty() && page.iter().any(|account| is_account_of(issuer, account)) {
+            return Ok(true);
+        }
+        match page.pop() {
+            Some(last) => after = Some(last.username),
+            None => return Ok(false),
+        }
+    }
+}
