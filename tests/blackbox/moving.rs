@@ -1,7 +1,7 @@
 //! A server moves from SQLite to PostgreSQL and back, by backup and restore.
 
 use crate::orders;
-use crate::stored::marla_goes_on;
+use crate::stored::{marla_goes_on, signed_in, unpacked};
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Database, Ended, Server, command, ended, until};
 use rusqlite::types::ValueRef;
@@ -18,9 +18,10 @@ const WORLDS: [&str; 5] = [
     "chatlings",
     "companions",
 ];
-/// The numbers by which SQLite's tables refer to each other, and which process held a row.
-const NUMBERED_ANEW: [&str; 7] = [
+/// The numbers by which SQLite's tables refer to each other, the count of moves, and which process held a row.
+const NUMBERED_ANEW: [&str; 8] = [
     "seq",
+    "store_moves",
     "world",
     "conversation",
     "session",
@@ -69,6 +70,51 @@ impl Installation<'_> {
             );
         }
         said
+    }
+
+    /// What people can read of the worlds' own life, in the order in which the API lists it.
+    async fn history(&self) -> Vec<Vec<Value>> {
+        let mut up = self.command(&["up", "--quiet", "--listen=0", "--no-start", "--bots=0"]);
+        up.args(WORLDS).env("PARLOR_RETENTION", "keep");
+        let mut server = Server::start(self.store, up);
+        let api = server.ready().await.api().await;
+        let marla = signed_in(&api, "marla").await;
+
+        let mut history = Vec::new();
+        for path in [
+            "/api/conversations?world=friends",
+            "/api/worlds/friends/messages?limit=100",
+            "/api/characters/harry/journey?runs=all",
+            "/api/posts?world=street",
+        ] {
+            let mut items = api.all(path, "cursor").await;
+            items.retain(|item| item.to_string().contains("2020-01-"));
+            assert!(!items.is_empty(), "{path} of {}", self.store);
+            history.push(items);
+        }
+
+        let listed = marla.get(&api, "/api/chatroom/conversations").await;
+        let listed = listed.expect(200);
+        let id = listed["items"][0]["id"].as_str();
+        let id = id.unwrap_or_else(|| panic!("{listed}"));
+        let one = marla
+            .get(&api, &format!("/api/chatroom/conversation/{id}"))
+            .await;
+        history.push(vec![one.expect(200)]);
+        history
+    }
+
+    async fn archive(&self, dir: &str) {
+        let args = ["archive", "--before=2020-02-01", "--dir", dir];
+        let archived = self.parlor(&args).await.well();
+        for kind in ["conversations", "posts", "moves"] {
+            assert!(archived.contains(kind), "{archived}");
+        }
+    }
+
+    async fn restore_archive(&self, dir: &str) -> String {
+        let file = format!("{dir}/messages-2020-01.jsonl.gz");
+        self.parlor(&["archive", "--restore", &file]).await.well()
     }
 
     async fn move_to(&self, other: &Self, file: &str) {
@@ -123,7 +169,7 @@ fn add_memories(file: &Path) {
 fn tables(file: &Path) -> BTreeMap<String, Vec<String>> {
     let database = rusqlite::Connection::open(file).unwrap();
     let names = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*word*' AND name NOT GLOB 'sqlite_*'
-        AND name NOT IN ('worlds', 'erasures', 'outbox')";
+        AND name NOT IN ('worlds', 'erasures', 'outbox', 'removed_positions')";
     let rows = |name: String| {
         let mut all = database.prepare(&format!("SELECT * FROM {name}")).unwrap();
         let kept: Vec<_> = (0..all.column_count())
@@ -211,4 +257,77 @@ async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
     postgres.move_to(&again, "used.backup").await;
     let (_server, api) = again.up("100ms").await;
     goes_on_to_its_end(&api, &second).await;
+}
+
+/// Dates everything in an SQLite store to January 2020, in its original order.
+fn age(file: &Path) {
+    let database = rusqlite::Connection::open(file).unwrap();
+    let shift = |column: &str| {
+        format!("{column} = 1578000000000000 + ({column} - (SELECT at FROM first)) / 1000")
+    };
+    let statements = [
+        "CREATE TEMP TABLE first AS SELECT min(created_at) AS at FROM conversations".to_owned(),
+        format!("UPDATE conversations SET {}", shift("created_at")),
+        format!("UPDATE messages SET {}", shift("created_at")),
+        format!("UPDATE happenings SET {}", shift("at")),
+        format!("UPDATE posts SET {}", shift("at")),
+        format!(
+            "UPDATE moves SET {}, data = json_set(data, '$.sentAt', printf('2020-01-03T10:00:00.%06dZ', seq))",
+            shift("arrived_at")
+        ),
+    ];
+    database.execute_batch(&statements.join(";")).unwrap();
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn archives_come_back_in_their_order_after_every_kind_of_move() {
+    let dir = unpacked("format-12");
+    let dir = dir.path();
+    std::fs::write(dir.join("street.toml"), STREET).unwrap();
+    let databases = [Database::fresh().await, Database::fresh().await];
+    let at = |store| Installation { dir, store };
+    let home = at("sqlite");
+
+    let (mut server, api) = home.up("50ms").await;
+    let talk = api.start("friends", &json!({"message": AWKWARD})).await;
+    api.closed(&talk).await;
+    until("bots have posted, and Harry has moved on", || async {
+        let posts = api.all("/api/posts?world=street", "cursor").await;
+        let moves = api
+            .all("/api/characters/harry/journey?limit=100", "cursor")
+            .await;
+        posts.len() > 5 && moves.len() > 2
+    })
+    .await;
+    server.terminate().await;
+    age(&dir.join("parlor.db"));
+    let original = home.history().await;
+
+    // The first archive is restored after one move, and again after two.
+    home.archive("of-sqlite").await;
+    let postgres = at(&databases[0].url);
+    home.move_to(&postgres, "1.backup").await;
+    let back = at("sqlite:back.db");
+    postgres.move_to(&back, "2.backup").await;
+    for store in [&postgres, &back] {
+        let report = store.restore_archive("of-sqlite").await;
+        assert!(report.contains("live events were left out"), "{report}");
+        assert_eq!(store.history().await, original, "{}", store.store);
+        let again = store.restore_archive("of-sqlite").await;
+        assert!(
+            again.starts_with("0 conversations, 0 posts, 0 moves"),
+            "{again}"
+        );
+    }
+
+    postgres.archive("of-postgres").await;
+    let sqlite = at("sqlite:again.db");
+    postgres.move_to(&sqlite, "3.backup").await;
+    let other_postgres = at(&databases[1].url);
+    sqlite.move_to(&other_postgres, "4.backup").await;
+    for store in [&sqlite, &other_postgres] {
+        store.restore_archive("of-postgres").await;
+        assert_eq!(store.history().await, original, "{}", store.store);
+    }
 }

@@ -18,10 +18,13 @@ WHERE t.relnamespace = current_schema()::text::regnamespace AND t.relkind IN ('r
 ORDER BY array_position($1, t.relname::text), c.attnum";
 /// Tables that have a row from the start.
 const NEVER_EMPTY: [&str; 2] = ["identity", "words_done"];
-/// Advances the sequence, so that future commits come after everything imported.
-const BATCHES_SQL: &str = "
-SELECT setval('change_batches', 1 + GREATEST(0, (SELECT max(seq) FROM messages), (SELECT max(seq) FROM happenings),
-    (SELECT max(seq) FROM conversations)) / 65536)";
+/// Advances the sequences, so that future commits come after everything that is imported, and after the positions that
+/// are kept free for archived items.
+const SEQUENCES_SQL: &str = "
+SELECT setval('change_batches', 1 + GREATEST(base, (SELECT max(seq) FROM messages), (SELECT max(seq) FROM happenings),
+        (SELECT max(seq) FROM conversations)) / 65536),
+    setval(pg_get_serial_sequence('posts', 'seq'), GREATEST(base, (SELECT max(seq) FROM posts)))
+FROM (SELECT store_moves << 52 AS base FROM identity) moved";
 const MONTHS_SQL: &str =
     "SELECT DISTINCT date_trunc('month', created_at, 'UTC') FROM messages_default";
 
@@ -59,7 +62,7 @@ impl PostgresStore {
             );
             run(&mut transaction, sql).await.map_err(failed)?;
         }
-        let analyze = format!("{BATCHES_SQL}; ANALYZE {names}");
+        let analyze = format!("{SEQUENCES_SQL}; ANALYZE {names}");
         run(&mut transaction, analyze).await.map_err(failed)?;
         let months: Vec<DateTime<Utc>> = sqlx::query_scalar(MONTHS_SQL)
             .fetch_all(&mut *transaction)

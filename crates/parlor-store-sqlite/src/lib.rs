@@ -54,4 +54,4 @@ mod writer;
 pub use backup::{backup, check_file, checkpoint, damage_in, migrate_file};
 pub use options::{LineRetention, Location, SqliteOptions};
 pub use store::SqliteStore;
-pub use transfer::{PostgresRows, import_dump};
+pub use transfer::{PostgresRows, import_dump, item_for_postgres, item_for_sqlite};

@@ -48,14 +48,17 @@ impl ItemTables {
         )
     }
 
-    /// The condition for those of the world $1, from $2 to $3, with the keys $4.
+    /// The condition for those of the world $1 with the keys $4. Where the key has no index of its own, their times from
+    /// $2 to $3 help to find them.
     pub(super) fn chosen(&self) -> String {
         let Self {
             at, key, key_type, ..
         } = self;
-        format!(
-            "r.world = $1 AND r.{at} BETWEEN $2 AND $3 AND r.{key} = ANY ($4::text[]::{key_type}[])"
-        )
+        let by_key = format!("r.world = $1 AND r.{key} = ANY ($4::text[]::{key_type}[])");
+        if *key == "id" {
+            return by_key;
+        }
+        format!("{by_key} AND r.{at} BETWEEN $2 AND $3")
     }
 
     /// Makes items of the rows that `source` selects, with `rows` as their content.

@@ -7,6 +7,7 @@ use crate::fault::Result;
 use crate::parameter::params;
 use crate::statements::Statements;
 use crate::store::SqliteStore;
+use crate::transfer::POSITIONS_PER_MOVE;
 use crate::writer::find_world;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -114,12 +115,18 @@ pub(crate) fn remind(conn: &Connection, reminder: &Reminder) -> Result<Vec<Messa
 fn stretch(conn: &Connection, lines: u64, before: i64) -> Result<(i64, i64)> {
     let done: i64 = conn.one_row(words::DONE, [], first)?;
     let end = before.min(done.saturating_add(1));
-    let from = if lines > COMMON_LINES {
-        end.saturating_sub(PART).max(0)
-    } else {
-        0
-    };
-    Ok((from, end))
+    if lines <= COMMON_LINES {
+        return Ok((0, end));
+    }
+
+    // Below the base of the store's latest move, positions have wide gaps, so messages must be counted.
+    let moves: i64 = conn.one_row("SELECT store_moves FROM identity", [], first)?;
+    let from = end.saturating_sub(PART).max(0);
+    if from >= moves * POSITIONS_PER_MOVE {
+        return Ok((from, end));
+    }
+    let earlier = "SELECT seq FROM messages WHERE seq < ?1 ORDER BY seq DESC LIMIT 1 OFFSET ?2";
+    Ok((conn.row(earlier, [end, PART], first)?.unwrap_or(0), end))
 }
 
 fn search(

@@ -140,10 +140,8 @@ impl Archive for SqliteStore {
             let world_id = tx.world(world.as_str())?;
             let mut restored = Vec::new();
             for item in &items {
-                let key = ItemKey::of(item)?;
-                if rows::import(tx.conn, &shape, world_id, key.seq, &item.rows)? {
-                    restored.push(key);
-                }
+                let seq = rows::import(tx.conn, &shape, (&world, world_id), &item.rows)?;
+                restored.extend(seq.map(|seq| ItemKey { at: item.at, seq }));
             }
             words::restore(tx.conn, &messages_of(tx.conn, &shape, &restored)?)?;
             record(tx.conn, &world, kind, &restored, HistoryChange::Restored)?;

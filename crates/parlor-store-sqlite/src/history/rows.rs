@@ -1,9 +1,13 @@
 //! An item's rows as JSON, and back. All columns are taken, whatever migrations have added.
 
 use super::shape::ItemShape;
+use crate::codec::first;
 use crate::decode::decode;
 use crate::fault::{Fault, Result};
+use crate::parameter::params;
 use crate::statements::Statements;
+use parlor_model::Slug;
+use parlor_model::feed::feed_of;
 use rusqlite::types::{Value as Stored, ValueRef};
 use rusqlite::{Connection, Row, params_from_iter};
 use serde_json::{Map, Value};
@@ -11,6 +15,7 @@ use std::collections::HashMap;
 use uuid::Uuid;
 
 type JsonRow = Map<String, Value>;
+type RowsByTable = HashMap<String, Vec<JsonRow>>;
 
 pub(super) fn export(conn: &Connection, shape: &ItemShape, seq: i64) -> Result<String> {
     let mut tables = Map::new();
@@ -41,31 +46,22 @@ fn json_row(row: &Row<'_>) -> rusqlite::Result<JsonRow> {
     Ok(fields)
 }
 
-/// Returns false, and writes nothing, if the item is there or its owner is not.
+/// Inserts an item of the world with this name and number, and returns its `seq`. Returns `None`, and writes nothing, if
+/// the item is there or its owner is not.
 pub(super) fn import(
     conn: &Connection,
     shape: &ItemShape,
-    world: i64,
-    seq: i64,
+    world: (&Slug, i64),
     json: &str,
-) -> Result<bool> {
-    let tables: HashMap<String, Vec<JsonRow>> = serde_json::from_str(json).map_err(|_| misfit())?;
-    let own = tables
-        .get(shape.table())
-        .and_then(|rows| rows.first())
-        .ok_or_else(misfit)?;
-    let find = format!("SELECT * FROM {} WHERE seq = ?1", shape.table());
-    let there = conn.row(&find, [seq], json_row)?;
-    if own.get("world") != Some(&world.into())
-        || there
-            .as_ref()
-            .is_some_and(|there| there.get("id") != own.get("id"))
-    {
-        return Err(misfit());
+) -> Result<Option<i64>> {
+    let mut tables: RowsByTable = serde_json::from_str(json).map_err(|_| misfit())?;
+    let own = tables.get(shape.table()).and_then(|rows| rows.first());
+    let own = own.cloned().ok_or_else(misfit)?;
+    if is_in_store(conn, shape.table(), &own)? || is_of_deleted_account(conn, &own)? {
+        return Ok(None);
     }
-    if there.is_some() || is_of_deleted_account(conn, own)? {
-        return Ok(false);
-    }
+
+    let seq = relink(conn, shape.table(), &own, world, &mut tables)?;
     for (table, _) in shape.parts {
         let columns = conn.rows(
             "SELECT name, type FROM pragma_table_info(?1)",
@@ -78,7 +74,56 @@ pub(super) fn import(
             }
         }
     }
-    Ok(true)
+    Ok(Some(seq))
+}
+
+fn is_in_store(conn: &Connection, table: &str, own: &JsonRow) -> Result<bool> {
+    // Only happenings have no id.
+    let (column, value) = match own.get("id") {
+        Some(id) => ("id", stored(id, "BLOB")),
+        None => ("seq", own.get("seq").and_then(|seq| stored(seq, "INTEGER"))),
+    };
+    let find = format!("SELECT 1 FROM {table} WHERE {column} = ?1");
+    conn.exists(&find, [value])
+}
+
+/// Sets the numbers by which an item refers to what has stayed in the store, because a move between stores changes
+/// them. Returns the item's `seq`.
+fn relink(
+    conn: &Connection,
+    table: &str,
+    own: &JsonRow,
+    (world, world_number): (&Slug, i64),
+    tables: &mut RowsByTable,
+) -> Result<i64> {
+    let mut set = |table: &str, column: &str, number: i64| {
+        for row in tables.get_mut(table).into_iter().flatten() {
+            row.insert(column.to_owned(), number.into());
+        }
+    };
+    set(table, "world", world_number);
+    set("messages", "world", world_number);
+
+    if table == "posts" {
+        let author = own.get("author").and_then(Value::as_str);
+        let author = author.and_then(|name| Slug::new(name).ok());
+        let feed = feed_of(world, &author.ok_or_else(misfit)?);
+        let find = "SELECT seq FROM conversations WHERE id = ?1";
+        let feed = conn.row(find, params![feed], first)?.ok_or_else(misfit)?;
+        set("messages", "conversation", feed);
+    }
+
+    let mut seq = own.get("seq").and_then(Value::as_i64).ok_or_else(misfit)?;
+    while conn.exists(&format!("SELECT 1 FROM {table} WHERE seq = ?1"), [seq])? {
+        // Moves from PostgreSQL are numbered by their time, which several can share.
+        if table != "moves" {
+            return Err(misfit());
+        }
+        seq += 1;
+    }
+    set("moves", "seq", seq);
+    set("travellers", "move", seq);
+    Ok(seq)
 }
 
 fn is_of_deleted_account(conn: &Connection, row: &JsonRow) -> Result<bool> {

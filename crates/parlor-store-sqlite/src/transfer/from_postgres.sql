@@ -2,9 +2,14 @@
 -- name the first counts. Tables are filled in the order in which migrations made them, so a view may look into earlier
 -- ones (`main`). Functions: functions.rs.
 
+-- Everything is numbered anew from a base that grows with each move, so that archived items keep their positions.
+CREATE TEMP VIEW from_identity AS SELECT as_integer(store_moves) + 1 AS store_moves, * FROM dump.identity;
+CREATE TEMP TABLE base AS SELECT store_moves << 52 AS place FROM from_identity;
+
 -- Messages and happenings share one count; messages that are in no log (no xact) count from 2^62.
 CREATE TABLE dump.places AS
-SELECT is_message, row, iif(is_bulk, (1 << 62) - 1, 0) + row_number() OVER (PARTITION BY is_bulk ORDER BY seq, row) AS place
+SELECT is_message, row,
+    (SELECT place FROM base) + iif(is_bulk, 1 << 62, 0) + row_number() OVER (PARTITION BY is_bulk ORDER BY seq, row) AS place
 FROM (
     SELECT 1 AS is_message, rowid AS row, as_integer(seq) AS seq, xact IS NULL AS is_bulk FROM dump.messages
     UNION ALL SELECT 0, rowid, as_integer(seq), 0 FROM dump.happenings);
@@ -14,9 +19,10 @@ CREATE INDEX dump.messages_by_id ON messages (id);
 CREATE TEMP VIEW from_worlds AS SELECT NULL AS id, slug AS name, * FROM dump.worlds;
 
 CREATE TEMP VIEW from_conversations AS
-SELECT NULL AS seq, code(kind, 'conversation') AS kind, code(status, 'status') AS status, aside_count AS asides,
+SELECT (SELECT place FROM base) + row_number() OVER (ORDER BY as_integer(c.seq)) AS seq,
+    code(kind, 'conversation') AS kind, code(status, 'status') AS status, aside_count AS asides,
     parent_id AS parent, names(participants) AS participants, run_id AS run, c.*
-FROM dump.conversations AS c ORDER BY as_integer(c.seq);
+FROM dump.conversations AS c;
 
 CREATE TEMP VIEW from_messages AS
 SELECT place AS seq, c.seq AS conversation, code(m.kind, 'message') AS kind, line_order AS ord, code(role, 'role') AS role,
@@ -90,7 +96,9 @@ CREATE TEMP VIEW from_journey_runs AS SELECT began_at AS at, * FROM dump.journey
 CREATE TEMP VIEW from_whereabouts AS SELECT code(state, 'state') AS state, * FROM dump.whereabouts;
 
 CREATE TEMP VIEW from_moves AS
-SELECT NULL AS seq, code(state, 'state') AS state, code(made_by, 'mover') AS made_by, * FROM dump.moves ORDER BY as_integer(sent_at);
+SELECT (SELECT place FROM base) + row_number() OVER (ORDER BY as_integer(sent_at)) AS seq,
+    code(state, 'state') AS state, code(made_by, 'mover') AS made_by, *
+FROM dump.moves;
 
 CREATE TEMP VIEW from_travellers AS
 SELECT m.seq AS move, t.* FROM dump.travellers AS t JOIN main.moves AS m ON m.id = as_blob(t.move);
@@ -112,4 +120,5 @@ FROM dump.posts AS p JOIN dump.messages AS m ON m.id = p.id JOIN dump.places ON 
 CREATE TEMP VIEW from_post_likes AS SELECT liked_at AS at, * FROM dump.post_likes;
 
 CREATE TEMP VIEW from_removed_moves AS SELECT code(made_by, 'mover') AS made_by, * FROM dump.removed_moves;
-CREATE TEMP VIEW from_removed_positions AS SELECT '0' AS change, '0' AS bulk, '0' AS conversation, '0' AS move;
+CREATE TEMP VIEW from_removed_positions AS
+SELECT place AS change, (1 << 62) + place AS bulk, place AS conversation, place AS move FROM base;

@@ -83,7 +83,7 @@ const FUNCTIONS: [(&str, Conversion); 10] = [
     }),
 ];
 
-fn words(of: &str) -> Option<&'static [&'static str]> {
+pub(super) fn words(of: &str) -> Option<&'static [&'static str]> {
     let (_, words) = WORDS.iter().find(|(name, _)| *name == of)?;
     Some(words)
 }

@@ -13,33 +13,42 @@ INSERT INTO positions
 SELECT m.seq, s.total - s.kept + row_number() OVER (PARTITION BY m.conversation ORDER BY m.seq)
 FROM messages AS m JOIN spans AS s USING (conversation);
 
-CREATE TEMP TABLE log_end AS
-SELECT max(ifnull((SELECT max(seq) FROM messages WHERE seq < 1 << 62), 0), ifnull((SELECT max(seq) FROM happenings), 0)) AS seq;
+-- Everything is numbered anew from a base that grows with each move, so that archived items keep their positions.
+CREATE TEMP VIEW postgres_identity AS SELECT store_moves + 1 AS store_moves, * FROM identity;
+CREATE TEMP TABLE base AS SELECT store_moves << 52 AS place FROM postgres_identity;
+
+CREATE TEMP TABLE places (seq INTEGER PRIMARY KEY, place INTEGER);
+INSERT INTO places
+SELECT seq, (SELECT place FROM base) + row_number() OVER (ORDER BY seq)
+FROM (SELECT seq FROM messages UNION SELECT seq FROM happenings);
 
 CREATE TEMP VIEW postgres_worlds AS
 SELECT name AS slug, 0 AS changed_at, * FROM worlds WHERE paused OR pace IS NOT NULL;
 
 CREATE TEMP VIEW postgres_conversations AS
-SELECT word(kind, 'conversation') AS kind, word(status, 'status') AS status, parent AS parent_id, total AS message_count,
+SELECT (SELECT place FROM base) + row_number() OVER (ORDER BY c.seq) AS seq,
+    word(kind, 'conversation') AS kind, word(status, 'status') AS status, parent AS parent_id, total AS message_count,
     asides AS aside_count, since AS messages_since, until AS messages_until, 1 AS xact, run AS run_id, c.*
 FROM conversations AS c JOIN spans ON conversation = c.seq;
 
 CREATE TEMP VIEW postgres_messages AS
-SELECT iif(m.seq < 1 << 62, m.seq, m.seq - (1 << 62) + 1 + (SELECT seq FROM log_end)) AS seq,
-    iif(m.seq < 1 << 62, 1, NULL) AS xact, c.id AS conversation_id, position, c.parent AS parent_id,
+SELECT place AS seq, iif(m.seq < 1 << 62, 1, NULL) AS xact, c.id AS conversation_id, position, c.parent AS parent_id,
     word(c.kind, 'conversation') AS conversation_kind, ord AS line_order, speaker AS sender, addressees AS recipients,
     text AS body, word(m.kind, 'message') AS kind, word(role, 'role') AS role, m.*
-FROM messages AS m JOIN conversations AS c ON c.seq = m.conversation JOIN positions AS p ON p.seq = m.seq;
+FROM messages AS m JOIN conversations AS c ON c.seq = m.conversation JOIN positions AS p ON p.seq = m.seq
+    JOIN places ON places.seq = m.seq;
 
 CREATE TEMP VIEW postgres_happenings AS
-SELECT 1 AS xact, word(h.kind, 'happening') AS what, c.id AS conversation_id, ifnull(c.carried, 0) AS carried, at AS logged_at,
+SELECT place AS seq, 1 AS xact, word(h.kind, 'happening') AS what, c.id AS conversation_id,
+    ifnull(c.carried, 0) AS carried, at AS logged_at,
     iif(c.id IS NULL, NULL, json_object(
         'id', uuid_text(c.id), 'world', w.name, 'kind', word(c.kind, 'conversation'), 'parentId', uuid_text(c.parent),
         'status', word(iif(h.kind = 0, 0, c.status), 'status'), 'participants', json(json_names(c.participants)),
         'topic', c.topic, 'exchanges', h.exchanges, 'createdAt', rfc3339(c.created_at),
         'endedAt', iif(h.kind = 0, NULL, rfc3339(c.ended_at)))) AS conversation,
     h.*
-FROM happenings AS h JOIN worlds AS w ON w.id = h.world LEFT JOIN conversations AS c ON c.seq = h.conversation
+FROM happenings AS h JOIN places ON places.seq = h.seq JOIN worlds AS w ON w.id = h.world
+    LEFT JOIN conversations AS c ON c.seq = h.conversation
 WHERE h.conversation IS NULL OR c.id IS NOT NULL;
 
 -- Whoever had a row in hand is gone.
@@ -103,8 +112,9 @@ CREATE TEMP VIEW postgres_topic_pool AS SELECT text AS body, 0 AS own, * FROM to
 CREATE TEMP VIEW postgres_generation_batches AS SELECT run AS run_id, * FROM generation_batches;
 
 CREATE TEMP VIEW postgres_posts AS
-SELECT c.id AS feed, position, m.created_at, word(p.kind, 'post') AS kind, p.*
-FROM posts AS p JOIN messages AS m USING (seq) JOIN positions USING (seq) JOIN conversations AS c ON c.seq = m.conversation;
+SELECT place AS seq, c.id AS feed, position, m.created_at, word(p.kind, 'post') AS kind, p.*
+FROM posts AS p JOIN messages AS m USING (seq) JOIN positions USING (seq) JOIN places USING (seq)
+    JOIN conversations AS c ON c.seq = m.conversation;
 
 CREATE TEMP VIEW postgres_post_likes AS SELECT at AS liked_at, * FROM post_likes;
 

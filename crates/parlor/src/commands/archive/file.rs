@@ -33,6 +33,9 @@ pub(super) struct ArchiveHeader {
     /// The kind of store.
     pub(super) store: String,
     pub(super) store_id: Option<Uuid>,
+    /// How often the store had moved between SQLite and PostgreSQL.
+    #[serde(default)]
+    pub(super) store_moves: u32,
     pub(super) month: String,
     /// Only in the first form, whose lines are messages: how many.
     #[serde(skip_serializing)]
@@ -68,6 +71,7 @@ impl ArchiveWriter {
             parlor_archive: FORMAT_VERSION,
             store: store.name().to_owned(),
             store_id: Some(store.identity().await?.id),
+            store_moves: store.store_moves().await?,
             month: month.to_string(),
             messages: None,
         };
@@ -236,6 +240,9 @@ impl fmt::Display for ItemCounts {
             .iter()
             .map(|(kind, count)| format!("{count} {}", kind.as_str()))
             .collect();
+        if kinds.is_empty() {
+            return f.write_str("0 items");
+        }
         f.write_str(&kinds.join(", "))
     }
 }
