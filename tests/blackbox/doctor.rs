@@ -456,6 +456,8 @@ fn the_page_about_trouble_names_lines_that_there_are() {
         include_str!("../../crates/parlor/src/commands/doctor/models.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/people.rs"),
         include_str!("../../crates/parlor/src/commands/doctor/roles.rs"),
+        include_str!("../../crates/parlor/src/commands/doctor/storage.rs"),
+        include_str!("../../crates/parlor/src/commands/doctor/webhooks.rs"),
     );
     assert!(table.len() > 10, "{table:?}");
     for name in &table {

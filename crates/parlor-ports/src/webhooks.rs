@@ -70,6 +70,18 @@ pub struct WebhookDelivery {
     pub tries: u32,
 }
 
+/// The events that a webhook has not received.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct WebhookBacklog {
+    pub webhook: Uuid,
+    pub waiting: u64,
+    /// The most tries that a waiting event has had.
+    pub tries_max: u32,
+    pub given_up: u64,
+    /// When the latest event was given up.
+    pub given_up_at: Option<DateTime<Utc>>,
+}
+
 /// Storage for webhooks. A change is on disk when the call returns.
 #[async_trait]
 #[delegable]
@@ -98,4 +110,10 @@ pub trait Webhooks: Send + Sync {
     /// # Errors
     /// Retryable if the store is unavailable; the deliveries then become due again.
     async fn settle_deliveries(&self, ends: &[(i64, Option<DateTime<Utc>>)]) -> PortResult<()>;
+
+    /// Finishes a delivery that has failed for the last time, and counts it.
+    async fn give_up_delivery(&self, number: i64, now: DateTime<Utc>) -> PortResult<()>;
+
+    /// One for each webhook.
+    async fn webhook_backlogs(&self) -> PortResult<Vec<WebhookBacklog>>;
 }

@@ -189,15 +189,25 @@ impl WebhookSender {
                 let failures = (delivery.tries as usize).clamp(1, PAUSES.len());
                 let usual = self.clock.now() + TimeDelta::seconds(PAUSES[failures - 1]);
                 tracing::warn!(error, webhook = %webhook.id, tries = delivery.tries, "a webhook delivery failed");
-                if delivery.tries < TRIES_MAX {
+                if delivery.tries < TRIES_MAX || !self.give_up(webhook, delivery).await {
                     due_again = Some(endpoint.pause_end(usual).unwrap_or(usual));
-                } else {
-                    tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
                 }
             }
             ends.push((delivery.number, due_again));
         }
         ends
+    }
+
+    /// Returns false if the store could not count the event, which then gets another try.
+    async fn give_up(&self, webhook: &Webhook, delivery: &WebhookDelivery) -> bool {
+        let given_up = self
+            .store
+            .give_up_delivery(delivery.number, self.clock.now());
+        if given_up.await.is_err() {
+            return false;
+        }
+        tracing::error!(webhook = %webhook.id, "giving up on an event: fix the webhook, or remove it");
+        true
     }
 
     async fn send(

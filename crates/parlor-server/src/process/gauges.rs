@@ -35,6 +35,16 @@ pub async fn poll(
         for world in worlds.all().iter() {
             poll_world(world, &*bus, &*store).await;
         }
+        poll_webhooks(&*store).await;
+    }
+}
+
+async fn poll_webhooks(store: &dyn Store) {
+    if let Ok(backlogs) = store.webhook_backlogs().await {
+        let waiting: u64 = backlogs.iter().map(|backlog| backlog.waiting).sum();
+        let given_up: u64 = backlogs.iter().map(|backlog| backlog.given_up).sum();
+        metrics::gauge!(metric::WEBHOOK_WAITING).set(waiting as f64);
+        metrics::gauge!(metric::WEBHOOK_GIVEN_UP).set(given_up as f64);
     }
 }
 

@@ -8,11 +8,12 @@ use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_ports::PortResult;
-use parlor_ports::webhooks::{Webhook, WebhookDelivery, Webhooks};
+use parlor_ports::webhooks::{Webhook, WebhookBacklog, WebhookDelivery, Webhooks};
 use uuid::Uuid;
 
 decode_fields! {
     Webhook: id, url, secret, world;
+    WebhookBacklog: webhook, waiting, tries_max, given_up, given_up_at;
     WebhookDelivery: number, kind, talk, in_room, world, line, order, at, tries;
 }
 
@@ -28,6 +29,10 @@ statements! {
     POSTPONE = "UPDATE webhook_deliveries AS d SET due_at = u.again FROM unnest($1, $2) AS u (number, again)
         WHERE d.number = u.number";
     FINISH = "DELETE FROM webhook_deliveries WHERE number = ANY ($1)";
+    COUNT_GIVEN_UP = "UPDATE webhooks SET given_up = given_up + 1, given_up_at = $2
+        WHERE id = (SELECT webhook FROM webhook_deliveries WHERE number = $1)";
+    BACKLOGS = "SELECT w.id, count(d.number), coalesce(max(d.tries), 0), w.given_up, w.given_up_at
+        FROM webhooks AS w LEFT JOIN webhook_deliveries AS d ON d.webhook = w.id GROUP BY w.id";
 }
 
 #[async_trait]
@@ -68,6 +73,21 @@ impl Webhooks for dyn Database {
         );
         let finish = query!(FINISH, each(finished.iter().map(|(number, _)| number)));
         self.execute_each("end deliveries of a webhook", vec![finish, postpone])
+            .await
+    }
+
+    async fn give_up_delivery(&self, number: i64, now: DateTime<Utc>) -> PortResult<()> {
+        let queries = vec![
+            query!(COUNT_GIVEN_UP, number, now),
+            query!(FINISH, each([number])),
+        ];
+        self.atomically("give up a delivery of a webhook", queries)
+            .await
+            .map(drop)
+    }
+
+    async fn webhook_backlogs(&self) -> PortResult<Vec<WebhookBacklog>> {
+        self.rows("count deliveries of webhooks", query!(BACKLOGS))
             .await
     }
 }

@@ -5,6 +5,7 @@ mod models;
 mod people;
 mod roles;
 mod storage;
+mod webhooks;
 
 use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use parlor_console::ExitStatus;
@@ -128,6 +129,7 @@ pub(crate) async fn run(
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
             if is_well {
                 findings.extend(storage::findings(&*store, clock.now()).await);
+                findings.extend(webhooks::findings(&*store, clock.now()).await);
                 findings.extend(people::issuer(config, &*store).await);
                 match roles::RunningRoles::read(&*store, clock.now()).await {
                     Ok(roles) => usable_store = Some((store, roles)),

@@ -34,7 +34,7 @@ pub(crate) enum WebhookCommand {
         #[arg(long)]
         json: bool,
     },
-    /// List the webhooks, without their secrets
+    /// List the webhooks with their waiting and lost events, without their secrets
     List {
         /// Print as JSON Lines
         #[arg(long)]
@@ -112,17 +112,26 @@ async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     if webhooks.is_empty() && !as_json {
         return say("there are no webhooks: 'parlor webhook add URL' makes one");
     }
-    webhooks.iter().try_for_each(|webhook| {
+
+    let backlogs = store.webhook_backlogs().await?;
+    for webhook in &webhooks {
+        let backlog = backlogs.iter().find(|one| one.webhook == webhook.id);
+        let (waiting, given_up) = backlog.map_or((0, 0), |one| (one.waiting, one.given_up));
         if as_json {
-            return say(&to_json(webhook).to_string());
+            let mut shown = to_json(webhook);
+            shown["waiting"] = json!(waiting);
+            shown["givenUp"] = json!(given_up);
+            say(&shown.to_string())?;
+        } else {
+            let world = webhook.world.as_ref().map_or("all worlds", Slug::as_str);
+            let url = redact(&webhook.url);
+            say(&format!(
+                "{}  {world}  {url}  {waiting} waiting, {given_up} given up",
+                webhook.id
+            ))?;
         }
-        let world = webhook.world.as_ref().map_or("all worlds", Slug::as_str);
-        say(&format!(
-            "{}  {world}  {}",
-            webhook.id,
-            redact(&webhook.url)
-        ))
-    })
+    }
+    Ok(())
 }
 
 async fn remove(store: &dyn Store, id: Uuid) -> anyhow::Result<()> {
