@@ -1,23 +1,29 @@
 //! An operator's slips with backups, restores and upgrades lose no data.
 
+use crate::ross_to_rachel;
 use crate::stored::{self, unpacked};
-use parlor_blackbox::{Database, Ended, Receiver, Server, command, ended, until};
+use parlor_blackbox::{Database, Ended, Receiver, Scratch, Server, command, ended, until};
 use sqlx::postgres::PgConnection;
 use sqlx::{AssertSqlSafe, Connection};
 use std::fs;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::Instant;
 use tempfile::TempDir;
 
-/// Runs the binary in `dir` with this store, and with PostgreSQL's programs on its path.
-async fn parlor(dir: &TempDir, store: &str, args: &str) -> Ended {
+/// The binary in `dir` with this store, and with PostgreSQL's programs on its path.
+fn with_store(dir: &TempDir, store: &str, args: &str) -> Command {
     let mut parlor = command(dir.path());
     parlor
         .args(args.split(' '))
         .args(["--data-dir=.", "--store", store]);
     parlor.env("PATH", std::env::var_os("PATH").unwrap());
-    ended(parlor).await
+    parlor
+}
+
+async fn parlor(dir: &TempDir, store: &str, args: &str) -> Ended {
+    ended(with_store(dir, store, args)).await
 }
 
 async fn accounts(dir: &TempDir, store: &str) -> String {
@@ -334,7 +340,7 @@ async fn old_webhook_events_are_given_up_only_after_their_own_tries() {
     let database = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
     // Both events are from 1970. The first has had all of its tries but one.
     let waiting = format!(
-        "INSERT INTO webhooks VALUES (zeroblob(16), '{}', x'07', NULL);
+        "INSERT INTO webhooks (id, url, secret, world) VALUES (zeroblob(16), '{}', x'07', NULL);
         INSERT INTO webhook_deliveries (webhook, session, kind, ord, at, due_at, tries)
         SELECT zeroblob(16), (SELECT id FROM sessions), 'ending', column1, 0, 0, column2 FROM (VALUES (1, 79), (2, 0))",
         receiver.url
@@ -342,7 +348,7 @@ async fn old_webhook_events_are_given_up_only_after_their_own_tries() {
     database.execute_batch(&waiting).unwrap();
 
     let up = stored::parlor(&dir, "up companions --quiet --listen=127.0.0.1:0");
-    let _server = Server::start("parlor up", up);
+    let server = Server::start("parlor up", up);
 
     let tries_of = |lines: u32| {
         let body = format!("\"lines\":{lines}");
@@ -357,4 +363,142 @@ async fn old_webhook_events_are_given_up_only_after_their_own_tries() {
     })
     .await;
     assert_eq!(tries_of(1), 1);
+
+    let listed = parlor(&dir, "sqlite", "webhook list").await.well();
+    assert!(listed.contains("1 waiting, 1 given up"), "{listed}");
+    let api = server.api().await;
+    let report = parlor(&dir, "sqlite", &format!("doctor --url {}", api.base)).await;
+    assert!(
+        report.out.contains("FAIL webhook") && report.out.contains("1 given up"),
+        "{report:?}"
+    );
+    until("the metrics count both events", || async {
+        let metrics = api.get("/metrics").await.text;
+        metrics.contains("parlor_webhook_events_waiting 1")
+            && metrics.contains("parlor_webhook_events_given_up 1")
+    })
+    .await;
+}
+
+/// Runs a command once to its end, and then kills it at several points of the time that took. `prepare` runs before
+/// each run, and `check` after each kill.
+async fn kill_throughout(
+    command: impl Fn() -> Command,
+    prepare: impl AsyncFn(),
+    check: impl AsyncFn(),
+) {
+    const KILLS: u32 = 4;
+    prepare().await;
+    let began = Instant::now();
+    let _ = ended(command()).await.well();
+    let whole = began.elapsed();
+
+    for kill in 1..=KILLS {
+        prepare().await;
+        let mut running = Server::start("the command", command());
+        tokio::time::sleep(whole * kill / (KILLS + 1)).await;
+        running.kill();
+        check().await;
+    }
+}
+
+async fn a_killed_restore_leaves_the_old_store_or_the_new_one(store: &str) {
+    let dir = tempfile::tempdir().unwrap();
+    let contents = async || {
+        let said = parlor(&dir, store, "export --world friends").await.well();
+        (accounts(&dir, store).await, said)
+    };
+    let mut states = Vec::new();
+    for format in ["format-12", "format-5"] {
+        backup_of(format, &dir);
+        for args in [
+            format!("restore {format}.backup --replace --discard"),
+            format!("backup {format}.own"),
+        ] {
+            let _ = parlor(&dir, store, &args).await.well();
+        }
+        states.push(contents().await);
+    }
+    assert_ne!(states[0], states[1]);
+
+    kill_throughout(
+        || with_store(&dir, store, "restore format-12.own --replace"),
+        async || {
+            if contents().await != states[1] {
+                let back = "restore format-5.own --replace --discard";
+                let _ = parlor(&dir, store, back).await.well();
+            }
+        },
+        async || assert!(states.contains(&contents().await)),
+    )
+    .await;
+}
+
+#[tokio::test]
+async fn a_killed_restore_leaves_sqlite_whole() {
+    a_killed_restore_leaves_the_old_store_or_the_new_one("sqlite").await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn a_killed_restore_leaves_postgresql_whole() {
+    let database = Database::fresh().await;
+    a_killed_restore_leaves_the_old_store_or_the_new_one(&database.url).await;
+}
+
+#[tokio::test]
+async fn a_killed_archive_loses_no_line() {
+    let dir = unpacked("format-12");
+    let age =
+        "UPDATE messages SET created_at = 1579e12; UPDATE conversations SET created_at = 1579e12";
+    let database = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    database.execute_batch(age).unwrap();
+    let _ = parlor(&dir, "sqlite", "migrate").await.well();
+    let lines = || {
+        let count = "SELECT count(*) FROM messages";
+        database
+            .query_row(count, [], |row| row.get::<_, i64>(0))
+            .unwrap()
+    };
+    let all = lines();
+
+    let restore_all = async || {
+        for file in files_with(&dir, ".jsonl.gz")
+            .iter()
+            .filter(|name| !name.ends_with(".part"))
+        {
+            let restore = format!("archive --restore {file}");
+            let _ = parlor(&dir, "sqlite", &restore).await.well();
+            fs::remove_file(dir.path().join(file)).unwrap();
+        }
+        assert_eq!(lines(), all);
+    };
+    let archive = || with_store(&dir, "sqlite", "archive --before 2020-02-01");
+    kill_throughout(archive, restore_all, restore_all).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn the_doctor_finds_dead_letters_on_kafka() {
+    let brokers = std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect("tests/services names them");
+    let bus = format!("kafka://{brokers}?partitions=1");
+    let database = Database::fresh().await;
+    let mut connection = PgConnection::connect(&database.url).await.unwrap();
+    let scratch = Scratch::with_gossip_on(bus, database, 0.0);
+    let server = scratch.up(&["--pace=300ms"]).await;
+    let api = server.api().await;
+    let id = api.start(&scratch.world.name, &ross_to_rachel()).await;
+    api.until_lines(&id, 1).await;
+
+    // The event that is on its way now belongs to no conversation.
+    let gone = format!("UPDATE conversations SET id = gen_random_uuid() WHERE id = '{id}'");
+    let gone = sqlx::raw_sql(AssertSqlSafe(gone));
+    gone.execute(&mut connection).await.unwrap();
+
+    let url = format!("--url={}", api.base);
+    let doctor = ["doctor", &url, "--world", &scratch.world.source];
+    until("the doctor reports the dead letter", || async {
+        scratch.parlor(&doctor).await.out.contains("FAIL letters")
+    })
+    .await;
 }

@@ -3,7 +3,7 @@
 
 use super::load::CheckedDump;
 use super::{RestoreArgs, ScratchFile, postgres, transfer, with_suffix};
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock, private};
 use parlor_ports::store::Upkeep;
@@ -132,10 +132,7 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     if postgres::is_dump(file) {
         let dump = CheckedDump::read(file, dir).await?;
         if !existing.is_empty() && !args.replace {
-            bail!(
-                "{} holds a store: stop the servers and add --replace",
-                redact(&settings.store)
-            );
+            return Err(holds_a_store(settings));
         }
         save_existing().await?;
         dump.load(&settings.store, &existing).await?;
@@ -143,12 +140,23 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
         // An earlier release's backup is migrated first, and the original must not change.
         let copy = copy_database(file, dir.join("restoring.db"))?;
         let rows = block_in_place(|| PostgresRows::open(&copy.0))?;
+        let is_outdated = !existing.is_empty() && !store.pending_migrations().await?.is_empty();
+        if is_outdated && !args.replace {
+            return Err(holds_a_store(settings));
+        }
         save_existing().await?;
         store.migrate().await?;
         store.import_tables(&rows, args.replace).await?;
     }
     store.close().await;
     Ok(())
+}
+
+fn holds_a_store(settings: &Settings) -> anyhow::Error {
+    anyhow!(
+        "{} holds a store: stop the servers and add --replace",
+        redact(&settings.store)
+    )
 }
 
 async fn save_postgres(settings: &Settings) -> anyhow::Result<()> {
