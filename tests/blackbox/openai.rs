@@ -278,6 +278,31 @@ async fn the_budget_of_the_world_holds_for_those_who_ask_too() {
     assert_eq!(provider.count(), 1);
 }
 
+#[tokio::test]
+async fn a_persons_token_works_in_every_world_that_they_may_talk_in() {
+    let (_dir, _server, api) = crate::visitors::bundled("mystery chatlings", &[]).await;
+    let ann = parlor_blackbox::Signed::up(&api, "ann").await;
+    let models = ask(&api, "/v1/models", Some(&ann.token), None)
+        .await
+        .expect(200);
+    let ids = models["data"].as_array().unwrap().iter();
+    let ids: Vec<_> = ids.map(|model| model["id"].as_str().unwrap()).collect();
+
+    for world in ["mystery/", "chatlings/"] {
+        let model = ids.iter().find(|id| id.starts_with(world));
+        let model = model.unwrap_or_else(|| panic!("{world} is not in {ids:?}"));
+        let request = json!({"model": model, "messages": [{"role": "user", "content": "Hello."}]});
+        let answer = ask(
+            &api,
+            "/v1/chat/completions",
+            Some(&ann.token),
+            Some(&request),
+        )
+        .await;
+        assert!(answer.expect(200)["choices"][0]["message"]["content"].is_string());
+    }
+}
+
 async fn a_closed_world_takes_keys(setting: Setting) {
     let scratch = Scratch::with_gossip(setting, 0.0).await;
     let file = &scratch.world.source;

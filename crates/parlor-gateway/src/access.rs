@@ -12,7 +12,7 @@
 //! | | public | unlisted | private |
 //! | --- | --- | --- | --- |
 //! | [`Viewer::may_list`] | everybody | the owner | the owner |
-//! | [`Viewer::may_see`], and talk with | everybody | everybody who knows the id | the owner |
+//! | [`CastView::may_see`], and talk with | everybody | everybody who knows the id | the owner |
 //! | [`Viewer::may_read_persona`] | the owner; everybody in an open world, where the operator made them | the owner | the owner |
 //!
 //! Worlds with `access = "session"` are entered as a whole by administrators alone. What people have there is
@@ -25,10 +25,11 @@ use axum::http::request::Parts;
 use parlor_model::account::AccountRole;
 use parlor_model::room::Room;
 use parlor_model::world::Access;
-use parlor_model::{Character, Slug, World};
+use parlor_model::{Character, World};
 use parlor_ports::catalogue::CatalogueListing;
 use parlor_ports::keys::KeyRecord;
 use parlor_ports::store::Store;
+use parlor_talks::{CastView, TalkError};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -159,18 +160,18 @@ impl Viewer {
         self.operates.clone()
     }
 
-    pub(crate) fn owns(&self, character: &Character) -> bool {
-        character.owner.is_some() && character.owner == self.account()
+    /// The casts as they see them.
+    pub(crate) fn cast_view(&self) -> CastView {
+        self.person().map(Person::cast_view).unwrap_or_default()
     }
 
-    /// True if they may see and talk with this character, given its id.
-    pub(crate) fn may_see(&self, character: &Character) -> bool {
-        character.is_for(self.account())
+    pub(crate) fn owns(&self, character: &Character) -> bool {
+        self.cast_view().owns(character)
     }
 
     /// True if this character appears in their lists.
     pub(crate) fn may_list(&self, character: &Character) -> bool {
-        character.is_public() || self.owns(character)
+        self.cast_view().may_list(character)
     }
 
     /// True if they may read the character's persona. For a user's own character, that is the system prompt.
@@ -207,15 +208,9 @@ impl Viewer {
         cast.filter(|character| self.may_list(character))
     }
 
-    /// Finds a character by id or slug, preferring the caller's own. An unlisted character can only be found by id:
-    /// an id has to be shared, whereas a slug can be guessed.
+    /// See [`CastView::find`].
     pub(crate) fn find<'a>(&self, world: &'a World, text: &str) -> Option<&'a Arc<Character>> {
-        if let Ok(id) = text.parse::<Uuid>() {
-            let found = world.character_of_id(id);
-            return found.filter(|character| self.may_see(character));
-        }
-        let found = world.addressed_for(self.account(), &Slug::new(text).ok()?);
-        found.filter(|character| self.may_list(character))
+        self.cast_view().find(world, text)
     }
 
     /// Like `find`, but also matches the display name.
@@ -224,11 +219,7 @@ impl Viewer {
         world: &'a World,
         text: &str,
     ) -> Option<&'a Arc<Character>> {
-        let named = || {
-            let found = world.find(text);
-            found.filter(|character| self.may_list(character))
-        };
-        self.find(world, text).or_else(named)
+        self.cast_view().find_named(world, text)
     }
 
     /// True if they may enter a world and see what happens in it.
@@ -252,17 +243,14 @@ impl Viewer {
         self.is_admin() || self.operates.is_ok()
     }
 
-    /// True if they may ask a world's characters for a line. In a chat world, anybody signed in may.
+    /// True if they may ask a world's characters for a line. A person may wherever they could have a chat.
     pub(crate) fn may_talk_in(&self, world: &World) -> bool {
-        self.may_enter(world) || (self.account().is_some() && world.has_chat())
+        self.may_enter(world) || self.cast_view().may_talk_in(world)
     }
 
-    /// True if they may view a world's characters individually. Guests and anonymous callers may only if the world
-    /// is open or allows guests.
+    /// True if they may view a world's characters individually.
     pub(crate) fn may_meet_cast(&self, world: &World) -> bool {
-        let has_account =
-            matches!(&self.who, Identity::Person { person, .. } if !person.username.is_guest());
-        has_account || world.visiting.guests || self.may_enter(world)
+        self.cast_view().may_meet_cast(world) || self.may_enter(world)
     }
 
     /// The error for the token they presented, if it is invalid.
@@ -283,13 +271,7 @@ impl Viewer {
                  see all of it: send an administrator's access token as 'Authorization: Bearer ..' (POST /login \
                  gives one)"
             )),
-            Identity::Person { .. } => Problem::forbidden(
-                "not_admin",
-                format!(
-                    "only administrators may see all of the world '{name}'; your own data there \
-                     is at /characters, /me/sessions and /api/chatroom/conversations"
-                ),
-            ),
+            Identity::Person { .. } => TalkError::ClosedWorld(name.clone()).into(),
         }
     }
 }

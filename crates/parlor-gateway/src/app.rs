@@ -1,8 +1,8 @@
 //! The gateway: options in, router out.
 
 use crate::api::accounts::me::sign_ins;
+use crate::api::chat::elsewhere;
 use crate::api::chat::endpoint::{self, ChatEndpoint};
-use crate::api::chat::talk;
 use crate::api::compat::{Aliases, alias_or_nothing};
 use crate::api::operations::health::Vitals;
 use crate::api::{rooms, routes, v1};
@@ -183,8 +183,10 @@ fn chat_endpoint(app: &AppState) -> Router {
     let Some(chat) = app.chat.as_ref().filter(|_| is_served) else {
         let routes = routes::chat_talk();
         return match app.upstreams.chat.clone() {
-            Some(proxy) => talk::forwarded(routes, proxy.http()).merge(proxy.router(app.limits)),
-            None => talk::refused(routes, app.clone()),
+            Some(proxy) => {
+                elsewhere::forwarded(routes, proxy.http()).merge(proxy.router(app.limits))
+            }
+            None => elsewhere::refused(routes, app.clone()),
         };
     };
     chat_router(ChatEndpoint {

@@ -6,6 +6,7 @@ use crate::auth::COOKIE;
 use crate::json;
 use crate::problem::{PROBLEM_JSON, Problem};
 use axum::http::Method;
+use axum::routing::MethodRouter;
 use std::collections::BTreeSet;
 use utoipa::OpenApi as _;
 use utoipa::openapi::path::{HttpMethod, Operation, OperationBuilder, PathItem};
@@ -81,6 +82,14 @@ pub(crate) fn also_at<S>(
     }
     paths.insert(path.to_owned(), item);
     route
+}
+
+/// A route with this documentation, served by a handler that other routes share.
+pub(crate) fn served_by<S>(
+    handler: MethodRouter<S>,
+    (schemas, paths, _): UtoipaMethodRouter<S>,
+) -> UtoipaMethodRouter<S> {
+    (schemas, paths, handler)
 }
 
 /// Adds the worlds' aliases, and adds the errors common to all requests to every operation.

@@ -18,6 +18,7 @@ use parlor_ports::quota::RequestQuota;
 use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
 use parlor_ports::worlds::Worlds;
+use parlor_talks::Talks;
 use prometheus_client::registry::Registry;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -87,4 +88,17 @@ pub struct GatewayOptions {
     pub bots: Arc<dyn BotApi>,
     /// Stops live-event streams and the task that feeds them.
     pub shutdown: CancellationToken,
+}
+
+impl GatewayOptions {
+    /// The service for talks on these ports.
+    pub fn talks(&self) -> Talks {
+        Talks {
+            store: self.store.clone(),
+            worlds: self.worlds.clone(),
+            chats: self.chat.clone(),
+            rooms: self.rooms.clone(),
+            ids: self.ids.clone(),
+        }
+    }
 }

@@ -5,10 +5,12 @@
 use axum::Json;
 use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_ports::PortError;
 use parlor_ports::chat::ChatError;
 use parlor_ports::director::DirectorError;
 use parlor_ports::rooms::RoomError;
+use parlor_talks::TalkError;
 use serde::Serialize;
 use serde_json::{Map, Value};
 use utoipa::openapi::{RefOr, Schema};
@@ -233,6 +235,36 @@ impl From<RoomError> for Problem {
             RoomError::Chat(error) => return error.into(),
         };
         Self::new(status, code, detail)
+    }
+}
+
+impl From<TalkError> for Problem {
+    fn from(error: TalkError) -> Self {
+        let detail = error.to_string();
+        let refused = |code, field| Self::refused(code, &detail).with("field", field);
+        match error {
+            TalkError::UnknownWorld { .. } => Self::not_found("unknown_world", detail),
+            TalkError::UnknownTalk(_) => Self::not_found("unknown_talk", detail),
+            TalkError::UnknownPlace(_) => Self::not_found("unknown_place", detail),
+            TalkError::ClosedWorld(_) => {
+                let own = "your own data there is at /characters, /me/sessions and /api/chatroom/conversations";
+                Self::forbidden("not_admin", format!("{detail}; {own}"))
+            }
+            TalkError::NobodyThere => Self::conflict("nobody_there", detail),
+            TalkError::NoCast => refused("invalid_room", "characters"),
+            TalkError::InvalidOption(invalid) => refused(invalid.code, invalid.field),
+            TalkError::InvalidLine => refused("invalid_content", "content"),
+            TalkError::LineTooLong { .. } => refused("too_long", "content"),
+            TalkError::InvalidFact => refused("invalid_text", "text").with("limit", FACT_CHARS_MAX),
+            TalkError::TooManyFacts => {
+                Self::refused("too_many_facts", detail).with("limit", FACTS_MAX)
+            }
+            TalkError::UnknownWitness(_) => refused("unknown_witness", "known_by"),
+            TalkError::NoWitness(_) => refused("no_witness", "known_by"),
+            TalkError::NoChatsHere => Self::not_found("no_talks_here", detail),
+            TalkError::NoRoomsHere => Self::not_found("no_rooms_here", detail),
+            TalkError::Room(error) => error.into(),
+        }
     }
 }
 

@@ -1,25 +1,23 @@
 //! What the handlers share: the worlds and the ports.
 
 use crate::access::Viewer;
-use crate::auth::{Auth, Person};
+use crate::auth::Auth;
 use crate::inboxes::{self, InboxAddress};
 use crate::json;
 use crate::limits::{ROLES_MAX, RequestLimits};
 use crate::live::LiveView;
 use crate::operator::Operator;
 use crate::options::{AuthMode, GatewayOptions};
-use crate::problem::{Problem, excerpt};
+use crate::problem::Problem;
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::request::Parts;
 use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
-use parlor_engine::rooms::RoomRules;
-use parlor_model::room::Room;
 use parlor_model::{AccountId, Conversation, ConversationId, ConversationKind, Slug, World};
-use parlor_ports::chat::{Chat, ChatError, Visitor};
+use parlor_ports::chat::Chat;
 use parlor_ports::presence::{RoleReport, RoleStatus};
-use parlor_ports::rooms::{RoomApi, RoomError};
 use parlor_ports::worlds::WorldList;
+use parlor_talks::Talks;
 use std::collections::HashMap;
 use std::convert::Infallible;
 use std::ops::Deref;
@@ -35,6 +33,7 @@ pub(crate) struct AppState {
     pub(crate) options: Arc<GatewayOptions>,
     pub(crate) live: Arc<LiveView>,
     pub(crate) auth: Auth,
+    pub(crate) talks: Talks,
     inboxes: Arc<Mutex<InboxCache>>,
     pub(crate) stats: Arc<StatsCache>,
 }
@@ -88,6 +87,7 @@ impl AppState {
         };
         Self {
             auth,
+            talks: options.talks(),
             live: Arc::new(LiveView::new(&options)),
             options: Arc::new(options),
             inboxes: Arc::default(),
@@ -127,15 +127,7 @@ impl AppState {
 
     /// The world with this name, without checking access.
     pub(crate) fn world(&self, name: &str) -> Result<Arc<World>, Problem> {
-        let worlds = self.worlds.all();
-        if let Some(world) = worlds.iter().find(|world| world.name.as_str() == name) {
-            return Ok(world.clone());
-        }
-        let names: Vec<_> = worlds.iter().map(|world| world.name.as_str()).collect();
-        let names = names.join(", ");
-        let name = excerpt(name);
-        let detail = format!("there is no world '{name}' on this server; it has: {names}");
-        Err(Problem::not_found("unknown_world", detail))
+        Ok(self.talks.world(name)?)
     }
 
     /// The world with this name, if the viewer may enter it.
@@ -262,32 +254,6 @@ impl AppState {
     pub(crate) fn chat_in_use(&self) -> Option<&Arc<dyn Chat>> {
         let has_chat = self.worlds.all().iter().any(|world| world.has_chat());
         self.chat.as_ref().filter(|_| has_chat)
-    }
-
-    /// The service that changes rooms.
-    pub(crate) fn rooms(&self) -> Result<&Arc<dyn RoomApi>, Problem> {
-        let none =
-            || Problem::not_found("no_rooms_here", "this role serves no rooms: ask a gateway");
-        self.rooms.as_ref().ok_or_else(none)
-    }
-
-    /// The room with this id, if the person has a seat in it.
-    pub(crate) async fn room(&self, person: &Person, id: ConversationId) -> Result<Room, Problem> {
-        let room = self.store.room(id).await?;
-        let room = room.filter(|room| room.seat_of(person.account.0).is_some());
-        let mut room = room.ok_or(RoomError::UnknownRoom)?;
-        RoomRules::tell_apart(&mut room);
-        Ok(room)
-    }
-
-    /// A person, with the name that characters and other room members may call them.
-    pub(crate) async fn visitor(&self, person: &Person) -> Result<Visitor, RoomError> {
-        let account = self.store.account(person.account).await?;
-        Ok(Visitor {
-            account: person.account.0,
-            username: person.username.to_string(),
-            name: account.ok_or(ChatError::NoAccount)?.called(),
-        })
     }
 }
 

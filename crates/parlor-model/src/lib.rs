@@ -51,7 +51,7 @@ pub mod session;
 pub mod shown_help;
 pub mod spelling;
 pub mod talk;
-mod talk_options;
+pub mod talk_options;
 pub mod text;
 mod token_count;
 mod token_price;

@@ -1,7 +1,10 @@
-//! What the owner of a talk has chosen for it.
+//! What the owner of a talk may choose for it, and the rules for those choices.
 
+use crate::text::without_invisible;
 use serde::{Deserialize, Serialize};
 
+/// Longest title of a session, in characters.
+pub const TITLE_CHARS_MAX: usize = 80;
 /// The longest author's note, in characters.
 pub const NOTE_CHARS_MAX: usize = 2_000;
 
@@ -24,6 +27,18 @@ impl TalkOptions {
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
+
+    pub fn apply(&mut self, change: &TalkChange) {
+        if let Some(greeting) = change.greeting {
+            self.greeting = greeting;
+        }
+        if let Some(shares) = change.shares_story {
+            self.shares_story = shares;
+        }
+        if let Some(note) = &change.note {
+            self.note.clone_from(note);
+        }
+    }
 }
 
 /// What a talk begins with.
@@ -45,4 +60,111 @@ pub struct TalkChange {
     pub note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_story: Option<bool>,
+}
+
+/// The character whose greeting opens a talk.
+pub trait Greeter {
+    fn name(&self) -> &str;
+
+    fn has_greeting(&self, number: usize) -> bool;
+}
+
+impl TalkChange {
+    /// Checks the values, and returns them as they are stored.
+    pub fn checked(self, greeter: Option<&impl Greeter>) -> Result<Self, InvalidTalkOption> {
+        if let Some(number) = self.greeting {
+            check_greeting(number, greeter)?;
+        }
+        Ok(Self {
+            title: self.title.as_deref().map(checked_title).transpose()?,
+            note: self.note.as_deref().map(checked_note).transpose()?,
+            ..self
+        })
+    }
+}
+
+/// What a person chooses for a talk that begins, before it is checked.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct TalkChoices {
+    /// What could also be changed later. An empty title counts as none.
+    pub changeable: TalkChange,
+    pub is_blank: bool,
+}
+
+impl TalkChoices {
+    pub fn checked(
+        mut self,
+        greeter: Option<&impl Greeter>,
+    ) -> Result<TalkSetup, InvalidTalkOption> {
+        let title = &mut self.changeable.title;
+        title.take_if(|title| without_invisible(title).is_empty());
+        let chosen = self.changeable.checked(greeter)?;
+
+        let mut options = TalkOptions {
+            is_blank: self.is_blank,
+            ..TalkOptions::default()
+        };
+        options.apply(&chosen);
+        Ok(TalkSetup {
+            title: chosen.title,
+            options,
+        })
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{remedy}")]
+pub struct InvalidTalkOption {
+    /// The option's name in requests.
+    pub field: &'static str,
+    /// The error code in responses.
+    pub code: &'static str,
+    remedy: String,
+}
+
+fn checked_title(text: &str) -> Result<String, InvalidTalkOption> {
+    let title = without_invisible(text);
+    if (1..=TITLE_CHARS_MAX).contains(&title.chars().count()) && !title.contains(char::is_control) {
+        return Ok(title);
+    }
+    Err(InvalidTalkOption {
+        field: "title",
+        code: "invalid_title",
+        remedy: format!(
+            "give a 'title' of one line with 1 to {TITLE_CHARS_MAX} visible characters"
+        ),
+    })
+}
+
+/// 0 is always allowed, because a talk has it when nothing is chosen.
+fn check_greeting(number: usize, greeter: Option<&impl Greeter>) -> Result<(), InvalidTalkOption> {
+    let remedy = match greeter {
+        _ if number == 0 => return Ok(()),
+        Some(me) if me.has_greeting(number) => return Ok(()),
+        Some(me) => format!(
+            "{} has no greeting {number}: give a 'number' from the character's 'greetings'",
+            me.name()
+        ),
+        None => "nobody greets in this talk: leave 'greeting' out".to_owned(),
+    };
+    Err(InvalidTalkOption {
+        field: "greeting",
+        code: "invalid_greeting",
+        remedy,
+    })
+}
+
+fn checked_note(text: &str) -> Result<String, InvalidTalkOption> {
+    let note = text.trim();
+    let is_unprintable = |c: char| c.is_control() && !c.is_whitespace();
+    if note.chars().count() <= NOTE_CHARS_MAX && !note.contains(is_unprintable) {
+        return Ok(note.to_owned());
+    }
+    Err(InvalidTalkOption {
+        field: "note",
+        code: "invalid_note",
+        remedy: format!(
+            "give a 'note' of at most {NOTE_CHARS_MAX} characters, without control characters"
+        ),
+    })
 }

@@ -4,10 +4,11 @@
 #![doc = include_str!("../examples/embed.rs")]
 //! ```
 //!
-//! The feature `kafka` adds that bus, and builds its C library.
+//! The features `postgres`, `rabbitmq` and `redis` are on by default. The feature `kafka` adds that bus, and builds its C
+//! library.
 //!
 //! # What is public
-//! [`Parlor`], [`ParlorBuilder`] and [`DialectRequest`]. The hidden modules are internal: the `parlor` program puts
+//! Everything on this page, starting with [`Parlor`]. The hidden modules are internal: the `parlor` program puts
 //! its processes together with them, and they change without notice. So do the other `parlor-*` crates.
 
 #[doc(hidden)]
@@ -20,12 +21,11 @@ pub mod config;
 pub mod data_dir;
 #[doc(hidden)]
 pub mod early_end;
-mod embedded;
 #[doc(hidden)]
 pub mod flags;
 #[doc(hidden)]
 pub mod ids;
-mod own_dialect;
+mod library;
 #[doc(hidden)]
 pub mod process;
 #[doc(hidden)]
@@ -37,5 +37,6 @@ pub mod trial_world;
 #[doc(hidden)]
 pub mod worlds;
 
-pub use embedded::{Parlor, ParlorBuilder};
-pub use own_dialect::DialectRequest;
+pub use library::*;
+/// The type of the ids of talks, lines, facts and actions.
+pub use uuid::Uuid;

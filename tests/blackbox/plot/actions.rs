@@ -31,6 +31,8 @@ async fn ann(chat: &ModelChat) -> Detective {
 async fn actions_reach_every_door(setting: Setting) {
     let chat = start(setting).await;
     let ann = ann(&chat).await;
+    let promote = chat.scratch.parlor(&["account", "promote", "ann"]);
+    promote.await.well();
     chat.provider.call_with(|_| vec![give("key")]);
     for (with, door) in [
         (&[TONY][..], "tony-stark?frames=2&session=ID&"),
@@ -69,6 +71,18 @@ async fn actions_reach_every_door(setting: Setting) {
         ann.post(&path, json!({"content": "Tony, fly.", "actions": ["fly"]}))
             .await
             .expect(422);
+
+        let narration = format!("A crow lands in {}.", id_in(&talk));
+        let fact = json!({"text": narration, "talk": id_in(&talk)});
+        let facts = format!("/api/worlds/{}/facts", ann.world);
+        ann.post(&facts, fact).await.expect(201);
+        let export = ann.get("/me/export").await.expect(200);
+        let exported = [&export["sessions"], &export["rooms"]]
+            .map(Value::to_string)
+            .concat();
+        assert!(exported.contains(&text(&second["id"])), "{exported}");
+        assert!(exported.contains(&narration), "{exported}");
+        assert_eq!(exported.matches("\"narration\":true").count(), with.len());
     }
 }
 

@@ -84,8 +84,11 @@ async fn language_in(
     talk: ConversationId,
 ) -> Option<String> {
     let account = person.account.0;
-    let chat = app.store.session(talk).await.ok()?;
-    if chat.is_some_and(|chat| chat.owner != account) {
+    let found = app.talks.load(talk.into()).await.ok()?;
+    if found
+        .and_then(|found| found.chat)
+        .is_some_and(|chat| chat.owner != account)
+    {
         return None;
     }
 

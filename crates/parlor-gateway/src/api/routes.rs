@@ -1,24 +1,30 @@
 //! Every route of the OpenAPI document, by feature. Method and path stand above each handler; the handlers in one
-//! `routes!` share a path. There is one table for each role that can serve routes on its own.
+//! `routes!` share a path. Chats and rooms share handlers, which `served_by` mounts under the documentation of each
+//! path. There is one table for each role that can serve routes on its own.
 
 use super::accounts::me::{self, sign_ins};
 use super::accounts::{backend, guests, sign_in};
 use super::bots::{directory, programs};
-use super::chat::{self, check_ins, entries, memories, recalled, sessions, talk};
+use super::chat::operations as of_chat;
+use super::chat::recalled::recalled;
+use super::chat::{self, check_ins, entries, memories, sessions};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
 use super::operations::{
     dead_letters, faults, inboxes, inspect, model, own_life, roles, stats, storage, usage,
 };
+use super::rooms::operations as of_room;
 use super::rooms::{self, members};
+use super::talk::handlers as talk;
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
     facts, feeds, knows, lists, look, messages, profile, search, travel, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
-use crate::openapi::{self, also_at};
+use crate::openapi::{self, also_at, served_by};
 use crate::state::AppState;
+use axum::routing::{delete, get, patch, post};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -66,37 +72,43 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(sign_ins::end_one))
         // Chat
         .routes(routes!(sessions::my_sessions))
-        .routes(routes!(sessions::session_messages))
-        .routes(routes!(sessions::rename_session, sessions::delete_session))
+        .routes(served_by(get(talk::lines), routes!(of_chat::session_messages)))
+        .routes(served_by(patch(talk::change), routes!(of_chat::rename_session)))
+        .routes(served_by(delete(talk::delete), routes!(of_chat::delete_session)))
         .routes(routes!(sessions::admin::sessions_of))
         .routes(routes!(sessions::admin::messages_of))
         .routes(routes!(chat::search::search_own_talks))
         .routes(routes!(memories::read_memory, memories::correct_memory, memories::delete_memory))
         .routes(routes!(entries::search_entries, entries::add_entry))
         .routes(routes!(entries::change_entry, entries::delete_entry))
-        .routes(routes!(recalled::recalled_in_session))
-        .routes(routes!(recalled::recalled_in_room))
+        .routes(served_by(get(recalled), routes!(of_chat::recalled_in_session)))
+        .routes(served_by(get(recalled), routes!(of_room::recalled_in_room)))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
         // Rooms
         .routes(routes!(rooms::list_rooms, rooms::make_room))
-        .routes(routes!(rooms::read_room, rooms::change_room, rooms::delete_room))
-        .routes(routes!(rooms::room_lines, rooms::talk::say_in_room))
-        .routes(routes!(rooms::talk::room_events))
+        .routes(routes!(rooms::read_room))
+        .routes(served_by(patch(talk::change), routes!(of_room::change_room)))
+        .routes(served_by(delete(talk::delete), routes!(of_room::delete_room)))
+        .routes(served_by(get(talk::lines), routes!(of_room::room_lines)))
+        .routes(served_by(post(talk::say), routes!(of_room::say_in_room)))
+        .routes(served_by(get(talk::events), routes!(of_room::room_events)))
         .routes(routes!(rooms::room_gossip))
         .routes(routes!(members::preview_room_invitation))
         .routes(routes!(members::accept_room_invitation))
-        .routes(routes!(members::renew_room_invitation, members::revoke_room_invitation))
-        .routes(routes!(members::bring_character))
-        .routes(routes!(rooms::from_chat::invite_to_session))
-        .routes(routes!(rooms::from_chat::bring_to_session))
+        .routes(served_by(post(talk::invite), routes!(of_room::renew_room_invitation)))
+        .routes(routes!(members::revoke_room_invitation))
+        .routes(served_by(post(talk::bring), routes!(of_room::bring_character)))
+        .routes(served_by(post(talk::invite), routes!(of_chat::invite_to_session)))
+        .routes(served_by(post(talk::bring), routes!(of_chat::bring_to_session)))
         .routes(routes!(members::set_member_present, members::remove_member))
-        .routes(routes!(rooms::lines::change_room_line, rooms::lines::delete_room_line))
-        .routes(routes!(rooms::lines::regenerate_room_line))
-        .routes(routes!(rooms::lines::continue_room_line))
-        .routes(routes!(rooms::lines::branch_room))
-        .routes(routes!(rooms::lines::stop_room))
-        .routes(routes!(rooms::lines::dismiss_room_alarm))
+        .routes(served_by(patch(talk::change_line), routes!(of_room::change_room_line)))
+        .routes(served_by(delete(talk::delete_line), routes!(of_room::delete_room_line)))
+        .routes(served_by(post(talk::regenerate), routes!(of_room::regenerate_room_line)))
+        .routes(served_by(post(talk::continue_line), routes!(of_room::continue_room_line)))
+        .routes(served_by(post(talk::branch), routes!(of_room::branch_room)))
+        .routes(served_by(post(talk::stop), routes!(of_room::stop_room)))
+        .routes(served_by(post(talk::dismiss_alarm), routes!(of_room::dismiss_room_alarm)))
         // Companions
         .routes(routes!(companions::chatroom_conversations))
         .routes(routes!(companions::chatroom_conversation))
@@ -188,15 +200,37 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
 /// Talking with a character over HTTP: the role `chat-ws`.
 pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
     OpenApiRouter::new()
-        .routes(routes!(talk::begin_session))
-        .routes(routes!(talk::say))
-        .routes(routes!(talk::stop_answer))
-        .routes(routes!(talk::dismiss_session_alarm))
-        .routes(routes!(talk::session_events))
-        .routes(routes!(talk::lines::change_line, talk::lines::delete_line))
-        .routes(routes!(talk::lines::regenerate_line))
-        .routes(routes!(talk::lines::continue_line))
-        .routes(routes!(talk::lines::branch_session))
+        .routes(routes!(sessions::begin_session))
+        .routes(served_by(post(talk::say), routes!(of_chat::say)))
+        .routes(served_by(post(talk::stop), routes!(of_chat::stop_answer)))
+        .routes(served_by(
+            post(talk::dismiss_alarm),
+            routes!(of_chat::dismiss_session_alarm),
+        ))
+        .routes(served_by(
+            get(talk::events),
+            routes!(of_chat::session_events),
+        ))
+        .routes(served_by(
+            patch(talk::change_line),
+            routes!(of_chat::change_line),
+        ))
+        .routes(served_by(
+            delete(talk::delete_line),
+            routes!(of_chat::delete_line),
+        ))
+        .routes(served_by(
+            post(talk::regenerate),
+            routes!(of_chat::regenerate_line),
+        ))
+        .routes(served_by(
+            post(talk::continue_line),
+            routes!(of_chat::continue_line),
+        ))
+        .routes(served_by(
+            post(talk::branch),
+            routes!(of_chat::branch_session),
+        ))
 }
 
 /// Signing up, in and out: the role `auth`.

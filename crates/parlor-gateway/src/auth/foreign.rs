@@ -16,7 +16,9 @@ use parlor_ports::accounts::{Grant, GrantKind, PasswordHash};
 use uuid::Uuid;
 
 /// The source for people vouched for by any API key, so that their accounts survive a change of key.
-pub(super) const BACKEND: &str = "";
+const BACKEND: &str = "";
+/// Maximum length of a backend's user id, the same as for a subject in `OpenID` Connect.
+const USER_BYTES_MAX: usize = 255;
 /// No password has this hash.
 const NO_PASSWORD: &str = "!";
 /// Maximum number of the subject's characters used in the username.
@@ -52,9 +54,22 @@ impl IssuedClaims {
 }
 
 impl Auth {
+    /// Finds or creates the account of the person whom the operator's own program knows as `user`.
+    pub async fn backend_account(
+        &self,
+        user: &str,
+        name: Option<&str>,
+    ) -> Result<Account, Problem> {
+        if !(1..=USER_BYTES_MAX).contains(&user.len()) {
+            let detail = format!("'user' must be your user's id, 1 to {USER_BYTES_MAX} bytes long");
+            return Err(Problem::refused("invalid_user", detail));
+        }
+        self.foreign_account(BACKEND, user, name).await
+    }
+
     /// Finds or creates the account for this subject of `source`, and gives it `name` if that is valid and the person
     /// has not chosen one.
-    pub(super) async fn foreign_account(
+    async fn foreign_account(
         &self,
         source: &str,
         subject: &str,

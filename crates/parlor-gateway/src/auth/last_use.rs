@@ -42,11 +42,13 @@ impl RecentUses {
     }
 }
 
-/// Records a use in the background, so that a request which only reads never waits for a write.
-pub(crate) fn record(auth: &Auth, account: Uuid, thing: UsedThing) {
-    if auth.recent_uses.is_due(account, &thing) {
-        let auth = auth.clone();
-        tokio::spawn(async move { write(&auth, account, &thing).await });
+impl Auth {
+    /// Records a use in the background, so that a request which only reads never waits for a write.
+    pub fn record_use(&self, account: Uuid, thing: UsedThing) {
+        if self.recent_uses.is_due(account, &thing) {
+            let auth = self.clone();
+            tokio::spawn(async move { write(&auth, account, &thing).await });
+        }
     }
 }
 
@@ -77,7 +79,7 @@ pub(crate) async fn record_request(
             // Afterwards the store could no longer tell in which world the person has been active.
             write(&auth, person.account.0, &thing).await;
         } else {
-            record(&auth, person.account.0, thing);
+            auth.record_use(person.account.0, thing);
         }
     }
     next.run(Request::from_parts(parts, body)).await

@@ -13,6 +13,7 @@ use parlor_model::account::{AccountRole, Username};
 use parlor_ports::accounts::GrantKind;
 use parlor_ports::chat::ChatError;
 use parlor_ports::keys::KEY_SIGN;
+use parlor_talks::CastView;
 use uuid::Uuid;
 
 /// The cookie of somebody who signed in on the page.
@@ -38,6 +39,13 @@ pub struct Person {
 }
 
 impl Person {
+    pub(crate) fn cast_view(&self) -> CastView {
+        CastView {
+            account: Some(self.account.0),
+            is_guest: self.username.is_guest(),
+        }
+    }
+
     /// Refuses guests, for anything that costs or reveals more than their few lines.
     pub(crate) fn require_account(&self) -> Result<(), Problem> {
         match self.username.is_guest() {

@@ -4,7 +4,6 @@ mod guests;
 
 pub(crate) use guests::{forget_silent_guests, no_guests};
 
-use super::foreign::BACKEND;
 use super::networks::{KnownNetworks, digest};
 use super::password::{Passwords, has_usual_length, objection};
 use super::secret::GrantToken;
@@ -122,7 +121,7 @@ impl AuthService {
         user: &str,
         name: Option<&str>,
     ) -> Result<(Account, TokenPair), Problem> {
-        let account = self.auth.foreign_account(BACKEND, user, name).await?;
+        let account = self.auth.backend_account(user, name).await?;
         let refresh = self
             .grant(account.id, GrantKind::Refresh, None, self.auth.clock.now())
             .await?;

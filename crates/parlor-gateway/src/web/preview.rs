@@ -2,7 +2,6 @@
 
 use crate::access::Viewer;
 use crate::api::chat::characters::picture_of;
-use crate::api::chat::endpoint::find;
 use crate::extract::header_text;
 use crate::json;
 use crate::middleware::request_span::scheme;
@@ -47,7 +46,7 @@ pub(super) async fn of(app: &AppState, path: &str) -> Option<Preview> {
             })
         }
         ["chat", id, ..] => {
-            let (world, character) = find(&stranger, &app.worlds, None, id)?;
+            let (world, character) = stranger.cast_view().find_partner(&app.worlds, None, id)?;
             Some(of_character(&world, &character))
         }
         ["conversations", id] => {

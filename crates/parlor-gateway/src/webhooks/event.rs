@@ -5,22 +5,18 @@ use crate::ws::action::ActionShape;
 use parlor_engine::mood::TREATED_LINES_MAX;
 use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
 use parlor_model::session::character_id;
-use parlor_model::{Character, Session, Slug};
+use parlor_model::{Character, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::store::Store;
 use parlor_ports::webhooks::{WebhookDelivery, WebhookKind};
 use parlor_ports::worlds::Worlds;
+use parlor_talks::{LinePage, StoredTalk, TalkForm, TalkRef, Talks};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// The body of a delivery; `None` if there is nothing to send.
-pub(super) async fn of(
-    store: &dyn Store,
-    worlds: &Worlds,
-    delivery: &WebhookDelivery,
-) -> PortResult<Option<Value>> {
-    let talk = StoredTalk::of(store, delivery).await?;
+pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Value>> {
+    let worlds = &talks.worlds;
+    let talk = NotifiedTalk::of(talks, delivery).await?;
     let (event, data) = match (delivery.kind, &talk) {
         (WebhookKind::Deletion, _) => ("deleted", Some(json!({ "lines": delivery.order }))),
         (WebhookKind::LineDeleted, _) => (
@@ -28,12 +24,12 @@ pub(super) async fn of(
             Some(json!({ "id": delivery.line, "order": delivery.order })),
         ),
         (_, None) => return Ok(None),
-        (WebhookKind::Line, Some(talk)) => ("line", talk.line(store, delivery).await?),
+        (WebhookKind::Line, Some(talk)) => ("line", talk.line(talks, delivery).await?),
         (WebhookKind::LineChanged, Some(talk)) => {
-            ("line_changed", talk.line(store, delivery).await?)
+            ("line_changed", talk.line(talks, delivery).await?)
         }
         (WebhookKind::Mood, Some(talk)) => {
-            let lines = talk.latest(store, delivery, TREATED_LINES_MAX).await?;
+            let lines = talk.latest(talks, delivery, TREATED_LINES_MAX).await?;
             (
                 "mood",
                 talk.character(worlds)
@@ -47,7 +43,7 @@ pub(super) async fn of(
         data[format!("{kind}_id")] = json!(delivery.talk);
         data["world"] = json!(
             talk.as_ref()
-                .map(StoredTalk::world)
+                .map(NotifiedTalk::world)
                 .or(delivery.world.as_ref())
         );
         if let Some(chat) = talk.filter(|_| !delivery.in_room) {
@@ -57,36 +53,26 @@ pub(super) async fn of(
     }))
 }
 
-/// Where a talk is stored now. A chat may have become a room while its deliveries waited.
-enum StoredTalk {
-    Chat(Box<Session>),
-    Room(Box<Room>),
-}
+/// The talk of a delivery, wherever it is stored now. A chat may have become a room while its deliveries waited.
+struct NotifiedTalk(StoredTalk);
 
-impl StoredTalk {
-    async fn of(store: &dyn Store, delivery: &WebhookDelivery) -> PortResult<Option<Self>> {
-        if !delivery.in_room
-            && let Some(chat) = store.session(delivery.talk).await?
-        {
-            return Ok(Some(Self::Chat(Box::new(chat))));
-        }
-        let room = store.room(delivery.talk).await?;
-        Ok(room.map(|room| Self::Room(Box::new(room))))
+impl NotifiedTalk {
+    async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Self>> {
+        let talk = TalkRef {
+            id: delivery.talk,
+            form: delivery.in_room.then_some(TalkForm::Room),
+        };
+        Ok(talks.load(talk).await?.map(Self))
     }
 
     fn world(&self) -> &Slug {
-        match self {
-            Self::Chat(chat) => &chat.world,
-            Self::Room(room) => &room.world,
-        }
+        &self.0.room.world
     }
 
     /// The character of the chat that it is or was.
     fn character_slug(&self) -> Option<&Slug> {
-        match self {
-            Self::Chat(chat) => Some(&chat.character),
-            Self::Room(room) => Some(&room.member(CHARACTER_SEAT)?.character.as_ref()?.slug),
-        }
+        let member = self.0.room.member(CHARACTER_SEAT)?;
+        Some(&member.character.as_ref()?.slug)
     }
 
     fn character(&self, worlds: &Worlds) -> Option<Arc<Character>> {
@@ -97,14 +83,11 @@ impl StoredTalk {
     /// Adds the person and the character of a chat.
     fn name_both(&self, worlds: &Worlds, data: &mut Value) {
         let slug = self.character_slug();
-        let (owner, address) = match self {
-            Self::Chat(chat) => (chat.owner, Some(chat.address.clone())),
-            Self::Room(room) => (
-                room.owner,
-                self.character(worlds).map(|me| me.address().clone()),
-            ),
+        let address = match &self.0.chat {
+            Some(chat) => Some(chat.address.clone()),
+            None => self.character(worlds).map(|me| me.address().clone()),
         };
-        data["account_id"] = json!(owner);
+        data["account_id"] = json!(self.0.room.owner);
         data["character_id"] = json!(slug.map(|slug| character_id(self.world(), slug)));
         data["character_slug"] = json!(address.as_ref().or(slug));
     }
@@ -112,37 +95,22 @@ impl StoredTalk {
     /// The last `most` lines, ending with the delivery's line.
     async fn latest(
         &self,
-        store: &dyn Store,
+        talks: &Talks,
         delivery: &WebhookDelivery,
         most: usize,
     ) -> PortResult<Vec<RoomLine>> {
-        let count = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
-        let after = delivery.order - count;
-        if let Self::Chat(chat) = self {
-            let lines = store.session_lines(chat.id, after, count).await?;
-            // Otherwise it has just become a room, or has been deleted.
-            if !lines.is_empty() {
-                let lines = lines.into_iter();
-                return Ok(lines
-                    .map(|line| RoomLine::of_chat(line, chat.owner))
-                    .collect());
-            }
-        }
-        let filter = RoomLineFilter {
-            after,
-            before: delivery.order + 1,
-            ..RoomLineFilter::first(delivery.talk, count)
+        let limit = delivery.order.min(u32::try_from(most).unwrap_or(u32::MAX));
+        let page = LinePage {
+            after: Some(delivery.order - limit),
+            before: Some(delivery.order + 1),
+            limit,
         };
-        store.room_lines(filter).await
+        talks.all_lines(&self.0, page).await
     }
 
     /// The delivery's line as it is now. Gossip is left out: it is said outside the talk, where no person hears it.
-    async fn line(
-        &self,
-        store: &dyn Store,
-        delivery: &WebhookDelivery,
-    ) -> PortResult<Option<Value>> {
-        let line = self.latest(store, delivery, 1).await?.pop();
+    async fn line(&self, talks: &Talks, delivery: &WebhookDelivery) -> PortResult<Option<Value>> {
+        let line = self.latest(talks, delivery, 1).await?.pop();
         let Some(line) = line.filter(|line| !line.changes.deleted && line.passes_on.is_none())
         else {
             return Ok(None);
@@ -154,10 +122,8 @@ impl StoredTalk {
         if delivery.kind == WebhookKind::LineChanged {
             data["revision"] = json!(line.changes.revision);
         }
-        if let Self::Room(room) = self
-            && delivery.in_room
-        {
-            name_witnesses(room, &line, &mut data);
+        if delivery.in_room {
+            name_witnesses(&self.0.room, &line, &mut data);
         }
         Ok(Some(data))
     }

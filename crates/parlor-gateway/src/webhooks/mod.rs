@@ -12,9 +12,8 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use parlor_model::{Clock, http};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
 use parlor_ports::webhooks::{Webhook, WebhookDelivery, WebhookKind};
-use parlor_ports::worlds::Worlds;
+use parlor_talks::Talks;
 use reqwest::{StatusCode, header};
 use ring::hmac;
 use std::collections::{BTreeMap, HashMap};
@@ -90,8 +89,7 @@ pub fn is_url(text: &str) -> bool {
 
 /// Sends the deliveries that are due, for all webhooks in the store, including those added later.
 pub struct WebhookSender {
-    pub store: Arc<dyn Store>,
-    pub worlds: Worlds,
+    pub talks: Talks,
     pub clock: Arc<dyn Clock>,
 }
 
@@ -100,7 +98,10 @@ impl WebhookSender {
     pub async fn run(self, cancel: CancellationToken) {
         let this = Arc::new(self);
         let mut serving = HashMap::new();
-        while let Some(listed) = cancel.run_until_cancelled(this.store.webhooks()).await {
+        while let Some(listed) = cancel
+            .run_until_cancelled(this.talks.store.webhooks())
+            .await
+        {
             // A store outage is already logged elsewhere.
             if let Ok(webhooks) = listed {
                 serving.retain(|id, _| webhooks.iter().any(|webhook| webhook.id == *id));
@@ -150,6 +151,7 @@ impl WebhookSender {
             return Ok(0);
         }
         let mut taken = self
+            .talks
             .store
             .take_deliveries(endpoint.webhook.id, now, now + TAKEN_FOR, AT_ONCE)
             .await?;
@@ -163,7 +165,7 @@ impl WebhookSender {
             .map(|deliveries| self.send_in_order(endpoint, deliveries));
         let ends = join_all(sending).await.concat();
         if !ends.is_empty() {
-            self.store.settle_deliveries(&ends).await?;
+            self.talks.store.settle_deliveries(&ends).await?;
         }
         Ok(taken.len())
     }
@@ -201,6 +203,7 @@ impl WebhookSender {
     /// Returns false if the store could not count the event, which then gets another try.
     async fn give_up(&self, webhook: &Webhook, delivery: &WebhookDelivery) -> bool {
         let given_up = self
+            .talks
             .store
             .give_up_delivery(delivery.number, self.clock.now());
         if given_up.await.is_err() {
@@ -218,7 +221,7 @@ impl WebhookSender {
         let WebhookEndpoint {
             webhook, client, ..
         } = endpoint;
-        let event = event::of(&*self.store, &self.worlds, delivery).await;
+        let event = event::of(&self.talks, delivery).await;
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
         };
@@ -262,7 +265,7 @@ impl WebhookSender {
             let id = endpoint.webhook.id;
             endpoint.keep_quiet_until(now + TAKEN_FOR);
             tracing::error!(webhook = %id, "a webhook answers 410 Gone, and is removed: `parlor webhook add` makes a new one");
-            self.store.remove_webhook(id).await?;
+            self.talks.store.remove_webhook(id).await?;
         }
         Ok(())
     }

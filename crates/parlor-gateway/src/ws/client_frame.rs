@@ -1,9 +1,13 @@
 //! The frames that a person sends.
 
 use super::frame::ServerFrame;
+use crate::problem::Problem;
 use parlor_model::{LineEdit, MessageId};
+use parlor_ports::rooms::SentRoomLine;
 use parlor_ports::talk::command::TalkCommand;
+use parlor_talks::{SeatRequest, Talks};
 use serde_json::{Map, Value};
+use uuid::Uuid;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum ClientFrame {
@@ -17,6 +21,27 @@ pub(crate) enum ClientFrame {
     Command(TalkCommand),
 }
 
+impl ClientFrame {
+    /// A request that addresses nobody. `new_id` provides the id for a line without one.
+    pub(crate) fn into_request(self, new_id: impl Fn() -> Uuid) -> SeatRequest {
+        match self {
+            Self::Line {
+                content,
+                id,
+                actions,
+            } => SeatRequest::Line(SentRoomLine {
+                id: id.unwrap_or_else(|| MessageId(new_id())),
+                text: content,
+                to: Vec::new(),
+                whisper: false,
+                is_owed: false,
+                actions,
+            }),
+            Self::Command(command) => SeatRequest::Command(command),
+        }
+    }
+}
+
 /// An error in a client's frame: a code and a message.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct FrameMistake(pub(crate) &'static str, pub(crate) String);
@@ -27,6 +52,16 @@ impl From<FrameMistake> for ServerFrame<'_> {
             code,
             message,
             retry_after: None,
+        }
+    }
+}
+
+impl From<FrameMistake> for Problem {
+    fn from(FrameMistake(code, detail): FrameMistake) -> Self {
+        match code {
+            // As when the room has no such member.
+            "unknown_member" => Self::not_found(code, detail),
+            _ => Self::refused(code, detail).with("field", "content"),
         }
     }
 }
@@ -137,14 +172,10 @@ fn own_id(sent: &Map<String, Value>) -> Result<Option<MessageId>, FrameMistake> 
 
 /// Validates the text of a line.
 pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, FrameMistake> {
-    if content.trim().is_empty() || content.contains('\0') {
-        let form = "'content' must not be blank or contain a NUL character";
-        return Err(mistake("invalid_content", form));
-    }
-    if content.len() > bytes_max {
-        let why = format!("'content' is longer than {bytes_max} bytes");
-        return Err(FrameMistake("too_long", why));
-    }
+    Talks::check_line(&content, bytes_max).map_err(|error| {
+        let problem = Problem::from(error);
+        mistake(problem.code(), problem.detail())
+    })?;
     Ok(content)
 }
 
@@ -152,7 +183,6 @@ pub(crate) fn checked(content: String, bytes_max: usize) -> Result<String, Frame
 mod tests {
     use super::*;
     use serde_json::json;
-    use uuid::Uuid;
 
     #[test]
     fn a_line_is_read_and_what_is_wrong_with_it_is_said() {

@@ -2,13 +2,14 @@
 
 use crate::problem::Problem;
 use crate::ws::action::ActionShape;
+use crate::ws::line::LineFrame;
 use axum::extract::ws::Utf8Bytes;
-use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::ActionId;
 use parlor_model::room::RoomLine;
-use parlor_model::{AnswerState, ConversationId, LineChanges, MessageId, SpeakerRole};
+use parlor_model::{AnswerState, ConversationId, MessageId, SpeakerRole};
 use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::RoomError;
+use parlor_talks::TalkError;
 use serde::Serialize;
 use uuid::Uuid;
 
@@ -29,7 +30,7 @@ pub(crate) enum ServerFrame<'a> {
         greeting: Option<String>,
     },
     /// A line has changed to this.
-    Changed(LineFrame<'a>),
+    Changed(LineFrame),
     /// The character is regenerating or continuing one of its lines.
     Rewriting {
         session_id: ConversationId,
@@ -55,9 +56,9 @@ pub(crate) enum ServerFrame<'a> {
         branch: ConversationId,
     },
     /// The person's line, now stored; sent to all their tabs.
-    Echo(LineFrame<'a>),
+    Echo(LineFrame),
     /// What the character said.
-    AiResponse(LineFrame<'a>),
+    AiResponse(LineFrame),
     /// Something that a character does with a line.
     Action {
         session_id: ConversationId,
@@ -93,63 +94,6 @@ pub(crate) enum ServerFrame<'a> {
         #[serde(skip_serializing_if = "Option::is_none")]
         retry_after: Option<u64>,
     },
-}
-
-#[derive(Debug, Serialize)]
-pub(crate) struct LineFrame<'a> {
-    role: SpeakerRole,
-    content: &'a str,
-    id: MessageId,
-    order: u32,
-    session_id: ConversationId,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    fallback: bool,
-    timestamp: String,
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    narration: bool,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    actions: Vec<ActionShape>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    withdrawn: Vec<Uuid>,
-    #[serde(flatten)]
-    changes: Option<ChangesFrame<'a>>,
-}
-
-#[derive(Debug, Serialize)]
-struct ChangesFrame<'a> {
-    revision: u32,
-    deleted: bool,
-    versions: &'a [String],
-    chosen: usize,
-}
-
-impl<'a> ChangesFrame<'a> {
-    fn of(changes: &'a LineChanges) -> Option<Self> {
-        (!changes.is_none() || !changes.versions.is_empty()).then_some(Self {
-            revision: changes.revision,
-            deleted: changes.deleted,
-            versions: &changes.versions,
-            chosen: changes.chosen,
-        })
-    }
-}
-
-impl<'a> LineFrame<'a> {
-    fn of(session_id: ConversationId, line: &'a RoomLine) -> Self {
-        Self {
-            role: line.role,
-            content: &line.text,
-            id: line.id,
-            order: line.order,
-            session_id,
-            fallback: line.fallback,
-            timestamp: time(line.at),
-            narration: line.changes.plot.is_narration(),
-            actions: ActionShape::standing(&line.changes.plot),
-            withdrawn: ActionShape::withdrawn(&line.changes.plot),
-            changes: ChangesFrame::of(&line.changes),
-        }
-    }
 }
 
 /// Describes an answer's state to the person waiting for it.
@@ -198,8 +142,8 @@ impl<'a> ServerFrame<'a> {
     }
 
     /// The error frame for a request that failed.
-    pub(crate) fn refusal(error: RoomError) -> Self {
-        if let RoomError::Chat(error) = &error {
+    pub(crate) fn refusal(error: TalkError) -> Self {
+        if let TalkError::Room(RoomError::Chat(error)) = &error {
             return Self::failure(error);
         }
         let problem = Problem::from(error);
@@ -241,14 +185,11 @@ impl<'a> ServerFrame<'a> {
     }
 }
 
-pub(crate) fn time(time: DateTime<Utc>) -> String {
-    time.to_rfc3339_opts(SecondsFormat::Micros, true)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use parlor_model::SessionLine;
+    use chrono::DateTime;
+    use parlor_model::{LineChanges, SessionLine};
     use serde_json::{Value, json};
 
     #[test]

@@ -5,6 +5,7 @@ pub(crate) mod action;
 pub(crate) mod client_frame;
 pub(crate) mod frame;
 pub(crate) mod handshake;
+pub(crate) mod line;
 pub(crate) mod proxy;
 pub(crate) mod socket;
 

@@ -18,7 +18,7 @@ use parlor_model::{
     SpeakerRole,
 };
 use parlor_ports::PortResult;
-use parlor_ports::accounts::AccountStore;
+use parlor_ports::accounts::{AccountStore, PasswordHash};
 use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
@@ -182,6 +182,8 @@ async fn connect(chat: &Arc<FakeChat>, limits: ChatLimits) -> Socket {
         last_login_at: None,
         gossip: true,
     };
+    let hash = PasswordHash("$".to_owned());
+    house.create_account(&tom, &hash).await.unwrap();
     let token = signer.sign(&tom, Uuid::nil(), Uuid::nil(), noon());
     let router = role_router(listener(&house, chat.clone(), limits));
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();

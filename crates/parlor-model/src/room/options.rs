@@ -25,14 +25,6 @@ impl Room {
             self.state.titled_by = self.person(self.owner).map(|owner| owner.seat);
             self.state.title.clone_from(title);
         }
-        if let Some(greeting) = change.greeting {
-            self.state.options.greeting = greeting;
-        }
-        if let Some(shares) = change.shares_story {
-            self.state.options.shares_story = shares;
-        }
-        if let Some(note) = &change.note {
-            self.state.options.note.clone_from(note);
-        }
+        self.state.options.apply(change);
     }
 }

@@ -12,13 +12,11 @@ use crate::conversation::{ConversationStatus, SpeakerRole};
 use crate::id::{ConversationId, MessageId};
 use crate::name::Slug;
 use crate::session::line_plot::LinePlot;
+pub use crate::talk_options::TITLE_CHARS_MAX;
 use crate::talk_options::TalkOptions;
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
-
-/// Longest title of a session, in characters.
-pub const TITLE_CHARS_MAX: usize = 80;
 
 /// A person's chat with a character: a conversation of kind [`Session`](crate::ConversationKind::Session), which
 /// only that person sees.

@@ -2,6 +2,17 @@
 
 use super::{Character, World};
 use crate::room::{Room, SeatNumber};
+use crate::talk_options::Greeter;
+
+impl Greeter for Character {
+    fn name(&self) -> &str {
+        &self.name
+    }
+
+    fn has_greeting(&self, number: usize) -> bool {
+        self.greeting(number, &[]).is_some()
+    }
+}
 
 impl Room {
     /// The character whose greeting opens the talk: the first. Somebody who joins in is not greeted.

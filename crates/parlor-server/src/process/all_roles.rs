@@ -4,6 +4,7 @@ use crate::process::faults;
 use crate::process::server::Server;
 use crate::process::workers::{Starts, WorldRoles};
 use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_talks::Talks;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;
@@ -33,15 +34,17 @@ impl Server {
         Ok(WorldRoles { chat, bots, starts })
     }
 
-    /// Starts the gateway and the worlds. With `bundled`, more of them can be opened on the page.
+    /// Starts the gateway and the worlds. With `bundled`, more of them can be opened on the page. Returns the
+    /// gateway's service for talks, which must be dropped before the process can finish.
     pub fn start_all_roles(
         &self,
         listener: TcpListener,
         roles: &WorldRoles,
         bundled: Option<Arc<dyn BundledWorlds>>,
-    ) -> anyhow::Result<()> {
-        self.start_whole_gateway(listener, roles.chat.clone(), bundled)?;
-        self.start_worlds(roles)
+    ) -> anyhow::Result<Talks> {
+        let talks = self.start_whole_gateway(listener, roles.chat.clone(), bundled)?;
+        self.start_worlds(roles)?;
+        Ok(talks)
     }
 }
 

@@ -8,6 +8,7 @@ use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
 use parlor_ports::chat::{Chat, Courier};
 use parlor_ports::rooms::RoomApi;
+use parlor_talks::Talks;
 use parlor_workers::chat::{
     AwaitedTurns, ChatHub, ChatOptions, ChatParts, ChatService, DispatcherOptions, DispatcherRole,
     LocalCourier, ResponderWorker,
@@ -133,9 +134,15 @@ impl Server {
 
     /// Starts the task that sends the events of talks to webhooks.
     pub(crate) fn start_webhooks(&self) {
-        let sender = WebhookSender {
+        let talks = Talks {
             store: self.parts.store.clone(),
             worlds: self.parts.runner.worlds().clone(),
+            chats: None,
+            rooms: None,
+            ids: Arc::new(random_id),
+        };
+        let sender = WebhookSender {
+            talks,
             clock: self.parts.clock.clone(),
         };
         self.lifecycle.helper(sender.run(self.shutdown()));

@@ -6,6 +6,7 @@ use crate::process::connector::LiveConnector;
 use crate::process::server::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_talks::Talks;
 use parlor_workers::CompletionService;
 use parlor_workers::chat::ChatParts;
 use parlor_workers::talk::quota::request_quota;
@@ -34,23 +35,29 @@ impl Server {
         listener: TcpListener,
         chat: ChatParts,
         bundled_worlds: Option<Arc<dyn BundledWorlds>>,
-    ) -> anyhow::Result<()> {
+    ) -> anyhow::Result<Talks> {
         let options = GatewayOptions {
             chat_endpoint: true,
             bundled_worlds,
             ..self.gateway_options()?
         };
-        self.serve_gateway(listener, options, chat);
-        Ok(())
+        Ok(self.serve_gateway(listener, options, chat))
     }
 
-    fn serve_gateway(&self, listener: TcpListener, mut options: GatewayOptions, chat: ChatParts) {
+    fn serve_gateway(
+        &self,
+        listener: TcpListener,
+        mut options: GatewayOptions,
+        chat: ChatParts,
+    ) -> Talks {
         // Also beside a `chat-ws`: people delete their chats here, and the processes that hold them are notified.
         options.chat = Some(self.start_chat(chat.clone()));
         options.rooms = Some(self.start_rooms(chat));
         if let Some(proxy) = options.upstreams.chat.clone() {
             self.lifecycle.helper(proxy.ended());
         }
+
+        let talks = options.talks();
         let gateway = Gateway::new(options);
         let router = gateway.router();
         for world in &self.parts.worlds {
@@ -59,6 +66,7 @@ impl Server {
             }
         }
         self.serve("gateway", listener, router);
+        talks
     }
 
     /// Starts the HTTP side of the characters that people talk with.

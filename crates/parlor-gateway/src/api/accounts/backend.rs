@@ -14,8 +14,6 @@ use parlor_model::account::{NAME_RULE, is_person_name};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// Maximum length of a user id, the same as for a subject in `OpenID` Connect.
-const USER_BYTES_MAX: usize = 255;
 const REMEDY: &str = "'parlor key create --people' makes one";
 
 /// A caller whose API key is allowed to sign people in.
@@ -82,10 +80,6 @@ pub(crate) async fn create_tokens(
     State(service): State<AuthService>,
     FormOrJson(body): FormOrJson<BackendUser>,
 ) -> Result<Response, Problem> {
-    if !(1..=USER_BYTES_MAX).contains(&body.user.len()) {
-        let detail = format!("'user' must be your user's id, 1 to {USER_BYTES_MAX} bytes long");
-        return Err(Problem::refused("invalid_user", detail));
-    }
     let name = trimmed(body.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name)) {
         return Err(Problem::refused("invalid_name", NAME_RULE));

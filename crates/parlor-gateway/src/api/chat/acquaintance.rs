@@ -1,8 +1,7 @@
 //! Resolves the character named in the path of a memory or check-in route.
 
 use crate::access::Viewer;
-use crate::api::chat::endpoint::find;
-use crate::auth::{Person, last_use};
+use crate::auth::Person;
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
 use parlor_engine::companions::CompanionRules;
@@ -17,7 +16,7 @@ use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
 pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acquaintance, Problem> {
-    let found = find(&Viewer::from(person.clone()), &app.worlds, None, id);
+    let found = person.cast_view().find_partner(&app.worlds, None, id);
     let unknown = || ChatError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
     Ok(with(person, &world.name, &character.slug))
@@ -68,7 +67,8 @@ pub(super) async fn remembering(
             .filter(is_meant)
             .ok_or_else(|| ChatError::UnknownCharacter(excerpt(id)))?,
     };
-    last_use::record(&app.auth, of.owner, UsedThing::Notebook(of.world.clone()));
+    app.auth
+        .record_use(of.owner, UsedThing::Notebook(of.world.clone()));
     Ok(of)
 }
 

@@ -5,7 +5,6 @@ mod draft;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
-use crate::api::chat::endpoint::find;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
 use crate::extract::{JsonBody, Path, Query, read_body};
@@ -23,6 +22,7 @@ use parlor_model::session::character_id;
 use parlor_model::world::Style;
 use parlor_model::{Character, Slug, World};
 use parlor_ports::catalogue::{CatalogueEntry, PutResult, ReplacePolicy, Requester};
+use parlor_talks::CastView;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use std::sync::Arc;
@@ -221,7 +221,10 @@ type FoundCharacter = (Arc<World>, Arc<Character>);
 /// The character with this id or slug, if the caller may see them.
 fn visible(person: &Person, app: &AppState, id: &str) -> Result<FoundCharacter, Problem> {
     let viewer = Viewer::from(person.clone());
-    find(&viewer, &app.worlds, None, id).ok_or_else(|| unknown(id))
+    viewer
+        .cast_view()
+        .find_partner(&app.worlds, None, id)
+        .ok_or_else(|| unknown(id))
 }
 
 /// Like [`visible`], but an anonymous caller finds what a guest would, so that a link can show where it leads.
@@ -232,7 +235,8 @@ fn visible_to_anybody(
 ) -> Result<FoundCharacter, Problem> {
     match person {
         Ok(person) => visible(person, app, id),
-        Err(refusal) => find(&Viewer::from(None), &app.worlds, None, id)
+        Err(refusal) => CastView::default()
+            .find_partner(&app.worlds, None, id)
             .filter(|(world, _)| world.visiting.guests && refusal.code() == "sign_in_required")
             .ok_or_else(|| refusal.clone()),
     }

@@ -1,11 +1,8 @@
 //! The chat endpoint: `GET /ws/{character}`.
 
-pub(super) mod seat;
-
-use self::seat::ChatSeat;
-use crate::access::Viewer;
 use crate::access_log;
 use crate::api::talk::client::TalkClient;
+use crate::api::talk::door::TalkDoor;
 use crate::api::talk::encoder::ChatFrames;
 use crate::api::talk::socket::TalkSocket;
 use crate::auth::{Auth, Person};
@@ -13,8 +10,9 @@ use crate::extract::{Path, Query};
 use crate::ids::Ids;
 use crate::limits::{ChatLimits, RequestLimits};
 use crate::problem::Problem;
-use crate::ws::frame::{ServerFrame, time};
+use crate::ws::frame::ServerFrame;
 use crate::ws::handshake;
+use crate::ws::line::frame_time;
 use crate::ws::socket::{CloseReason, close};
 use axum::Router;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
@@ -23,14 +21,14 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::TalkSetup;
 use parlor_model::session::character_id;
-use parlor_model::{Character, Clock, ConversationId, World};
-use parlor_ports::PortResult;
-use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_model::{Clock, ConversationId};
+use parlor_ports::chat::{Chat, ChatError, SessionChoice};
+use parlor_ports::rooms::RoomError;
 use parlor_ports::worlds::Worlds;
+use parlor_talks::{TalkError, Talks};
 use serde::Deserialize;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -66,6 +64,25 @@ impl FromRef<ChatEndpoint> for RequestLimits {
 impl FromRef<ChatEndpoint> for Auth {
     fn from_ref(endpoint: &ChatEndpoint) -> Self {
         endpoint.auth.clone()
+    }
+}
+
+impl FromRef<ChatEndpoint> for TalkDoor {
+    fn from_ref(endpoint: &ChatEndpoint) -> Self {
+        let talks = Talks {
+            store: endpoint.auth.store.clone(),
+            worlds: endpoint.worlds.clone(),
+            chats: Some(endpoint.chat.clone()),
+            rooms: None,
+            ids: endpoint.ids.clone(),
+        };
+        Self {
+            talks,
+            auth: endpoint.auth.clone(),
+            limits: endpoint.limits,
+            text_bytes_max: endpoint.text_bytes_max,
+            shutdown: endpoint.shutdown.clone(),
+        }
     }
 }
 
@@ -126,66 +143,36 @@ async fn upgrade_connection(
 impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
         let signed_in = self.auth.watch(&person);
-        let viewer = Viewer::from(person.clone());
         // What is boxed here takes no room in the task for as long as the connection is open.
-        let joining = Box::pin(self.join(&person, &viewer, character, &query));
-        let (visitor, joined, greeting) = match joining.await {
+        let (session, client, first) = match Box::pin(self.join(&person, character, &query)).await {
             Ok(joined) => joined,
             Err(end) => return Box::pin(close(socket, end, self.limits.send_time_max)).await,
         };
-        let session = joined.session.id;
-        if access_log::may_log() {
-            let character = &joined.session.character;
-            tracing::info!(%session, character.slug = %character, "a client joined a session");
-        }
-        let seat = ChatSeat::new(self, viewer, visitor, &joined, query.has_commands());
-        let client = TalkClient::new(seat, joined.connection, query.frame_set())
-            .with_actions(query.actions.as_deref());
+
         let connection = TalkSocket::new(socket, client);
-        connection.serve(greeting, &signed_in).await;
+        connection.serve(first, &signed_in).await;
         if access_log::may_log() {
             tracing::info!(%session, "a client left a session");
         }
     }
 
-    /// The visitor, with the name that the character may call them.
-    pub(crate) async fn visitor(&self, person: &Person) -> PortResult<Visitor> {
-        let account = self.auth.store.account(person.account).await?;
-        Ok(Visitor {
-            account: person.account.0,
-            username: person.username.to_string(),
-            name: account.and_then(|account| account.called()),
-        })
-    }
-
-    /// Like [`find`], but also finds a character that another process has just created.
-    pub(crate) async fn partner(
-        &self,
-        viewer: &Viewer,
-        world: Option<&str>,
-        character: &str,
-    ) -> Option<(Arc<World>, Arc<Character>)> {
-        if let Some(found) = find(viewer, &self.worlds, world, character) {
-            return Some(found);
-        }
-        self.chat.look_for_newcomers().await;
-        find(viewer, &self.worlds, world, character)
-    }
-
+    /// Subscribes the person to a new or an existing chat. Also returns its id, and the first frame.
     async fn join(
         &self,
         person: &Person,
-        viewer: &Viewer,
         character: &str,
         query: &ChatQuery,
-    ) -> Result<(Visitor, JoinResult, Utf8Bytes), CloseReason> {
-        let visitor = self.visitor(person).await;
-        let visitor = visitor.map_err(|error| CloseReason::of(&error))?;
-        let found = self.partner(viewer, query.world.as_deref(), character);
-        let (world, me) = found.await.ok_or(match query.session {
+    ) -> Result<(ConversationId, TalkClient, Utf8Bytes), CloseReason> {
+        let door = TalkDoor::from_ref(self);
+        let visitor = door.visitor(person).await.map_err(refusal)?;
+        let partner = door
+            .talks
+            .partner(&visitor, query.world.as_deref(), character);
+        let partner = partner.await.map_err(|_| match query.session {
             Some(_) => CloseReason::LEFT,
             None => CloseReason::UNKNOWN,
         })?;
+
         let choice = match &query.session {
             None => SessionChoice::New(ConversationId((self.ids)()), TalkSetup::default()),
             Some(session) => SessionChoice::Resume {
@@ -193,70 +180,50 @@ impl ChatEndpoint {
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
-        let join = JoinRequest {
-            visitor: visitor.clone(),
-            world: world.name.clone(),
-            character: me.slug.clone(),
-            choice,
-            pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
-        };
-        let joined = self.chat.join(join).await.map_err(|error| match error {
-            ChatError::UnknownCharacter(_)
-            | ChatError::UnknownSession(_)
-            | ChatError::UnknownLine(_)
-            | ChatError::NothingSaid
-            | ChatError::Impossible(_) => CloseReason::UNKNOWN,
-            ChatError::CharacterLeft => CloseReason::LEFT,
-            ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
-                CloseReason::NOBODY
-            }
-            ChatError::Full(_) | ChatError::TooFast(_) => CloseReason::FULL,
-            ChatError::Port(error) => CloseReason::of(&error),
-        })?;
+        let greeted = [visitor.name.as_deref().unwrap_or(NAMELESS).into()];
+        let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
+        let joined = door.talks.join_chat(visitor, &partner, choice, pieces);
+        let joined = joined.await.map_err(refusal)?;
+
         let session = &joined.session;
-        let first_words = query
-            .has_commands()
-            .then(|| first_words(&me, session.options.greeting, &visitor));
-        let greeting = ServerFrame::Connection {
+        if access_log::may_log() {
+            tracing::info!(session = %session.id, character.slug = %session.character, "a client joined a session");
+        }
+        let greeting = partner
+            .character
+            .greeting(session.options.greeting, &greeted);
+        let first = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: session.id,
             username: &session.username,
             character_id: character_id(&session.world, &session.character),
-            character: &me.name,
+            character: &partner.character.name,
             resumed: query.session.is_some(),
-            timestamp: time(self.clock.now()),
-            greeting: first_words.flatten(),
+            timestamp: frame_time(self.clock.now()),
+            greeting: greeting.filter(|_| query.has_commands()),
         };
-        let greeting = greeting.text();
-        Ok((visitor, joined, greeting))
+
+        let client = TalkClient::new(door, &joined.room, joined.subscription, query.frame_set());
+        let client = client.with_actions(query.actions.as_deref());
+        Ok((session.id, client, first.text()))
     }
 }
 
-/// A character's greeting for this visitor.
-fn first_words(character: &Character, number: usize, visitor: &Visitor) -> Option<String> {
-    character.greeting(
-        number,
-        &[visitor.name.as_deref().unwrap_or(NAMELESS).into()],
-    )
-}
-
-/// Finds a character by id or slug in a world with talks, if the viewer may meet them. The viewer's own characters take
-/// precedence, even across worlds, and then those of worlds that are made for chat.
-pub(crate) fn find(
-    viewer: &Viewer,
-    worlds: &Worlds,
-    world: Option<&str>,
-    character: &str,
-) -> Option<(Arc<World>, Arc<Character>)> {
-    let worlds = worlds.all();
-    let is_meant = |one: &&Arc<World>| {
-        has_talks(one)
-            && viewer.may_meet_cast(one)
-            && world.is_none_or(|name| one.name.as_str() == name)
+fn refusal(error: TalkError) -> CloseReason {
+    let TalkError::Room(RoomError::Chat(error)) = error else {
+        return CloseReason::UNKNOWN;
     };
-    let found = worlds.iter().filter(is_meant).filter_map(|world| {
-        let found = viewer.find(world, character)?;
-        Some((world.clone(), found.clone()))
-    });
-    found.min_by_key(|(world, found)| (!viewer.owns(found), !world.has_chat()))
+    match error {
+        ChatError::UnknownCharacter(_)
+        | ChatError::UnknownSession(_)
+        | ChatError::UnknownLine(_)
+        | ChatError::NothingSaid
+        | ChatError::Impossible(_) => CloseReason::UNKNOWN,
+        ChatError::CharacterLeft => CloseReason::LEFT,
+        ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
+            CloseReason::NOBODY
+        }
+        ChatError::Full(_) | ChatError::TooFast(_) => CloseReason::FULL,
+        ChatError::Port(error) => CloseReason::of(&error),
+    }
 }

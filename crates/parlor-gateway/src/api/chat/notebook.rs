@@ -96,10 +96,7 @@ pub(super) async fn entries(
     of: &Acquaintance,
     query: NotebookQuery,
 ) -> Result<Vec<NotebookEntry>, Problem> {
-    match &app.rooms {
-        Some(rooms) => Ok(rooms.notebook(of, query).await?),
-        None => Ok(Vec::new()),
-    }
+    Ok(app.talks.notebook(of, query).await?)
 }
 
 pub(super) fn checked_text(text: &str) -> Result<&str, Problem> {

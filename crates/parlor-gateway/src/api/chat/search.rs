@@ -1,7 +1,7 @@
 //! Searches a person's own chats and rooms. These lines are not indexed, so that deleting one leaves no trace;
 //! instead the talks are scanned, newest first, up to a limit.
 
-use super::json::SessionShape;
+use crate::api::talk::shapes::SessionShape;
 use crate::api::{invalid_query, limit};
 use crate::auth::Person;
 use crate::extract::Query;
@@ -11,13 +11,11 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use chrono::{DateTime, Utc};
-use parlor_model::room::Room;
-use parlor_model::text::{searchable, without_invisible};
-use parlor_model::{Session, SpeakerRole};
-use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::sessions::SessionFilter;
+use parlor_model::SpeakerRole;
+use parlor_model::room::RoomLine;
+use parlor_model::text::searchable;
+use parlor_talks::StoredTalk;
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
 use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
@@ -91,7 +89,7 @@ pub(crate) async fn search_own_talks(
         let detail = format!("q must have 1 to {QUERY_CHARS_MAX} characters: say what to look for");
         return Err(invalid_query("q", detail));
     }
-    let store = &app.store;
+
     let owner = person.account.0;
     let mut search = TalkSearch {
         app: &app,
@@ -101,34 +99,20 @@ pub(crate) async fn search_own_talks(
         bytes_left: BYTES_MAX,
         found: Vec::new(),
     };
-    let all = SessionFilter { owner, with: None };
-    let sessions = store.sessions(&all, None, TALKS_MAX).await?;
-    let rooms = store.rooms_of(owner, TALKS_MAX).await?;
-    let chats = sessions.items.iter();
-    let mut talks: Vec<_> = chats.map(|c| (c.updated_at, OwnTalk::Chat(c))).collect();
-    talks.extend(rooms.iter().map(|r| (r.updated_at, OwnTalk::Room(r))));
-    talks.sort_by_key(|(at, _)| Reverse(*at));
-    for (at, talk) in talks {
-        if search.is_over(at) {
+    let (talks, has_all) = app.talks.list(owner, TALKS_MAX).await?;
+    for talk in &talks {
+        if search.is_over(talk.room.updated_at) {
             break;
         }
-        match talk {
-            OwnTalk::Chat(chat) => search.in_chat(chat).await?,
-            OwnTalk::Room(room) => search.in_room(room, owner).await?,
-        }
+        search.scan(talk, owner).await?;
     }
-    let complete =
-        search.found.len() <= search.limit && !search.is_spent() && sessions.next.is_none();
+
+    let complete = search.found.len() <= search.limit && !search.is_spent() && has_all;
     search.found.truncate(search.limit);
     Ok(Json(TalkSearchResult {
         lines: search.found,
         complete,
     }))
-}
-
-enum OwnTalk<'a> {
-    Chat(&'a Session),
-    Room(&'a Room),
 }
 
 struct TalkSearch<'a> {
@@ -165,63 +149,56 @@ impl TalkSearch<'_> {
         self.found.truncate(self.limit + 1);
     }
 
-    async fn in_chat(&mut self, chat: &Session) -> Result<(), Problem> {
-        let shape = SessionShape::of(chat.clone(), &self.app.worlds, None);
-        let mut through = chat.lines;
-        let mut at = chat.updated_at;
-        while through > 0 && !self.is_over(at) {
-            let after = through.saturating_sub(LINES_AT_ONCE);
-            let store = &self.app.store;
-            let lines = store.session_lines(chat.id, after, through - after).await?;
+    /// Searches a talk from its end.
+    async fn scan(&mut self, talk: &StoredTalk, reader: Uuid) -> Result<(), Problem> {
+        let chat = talk.chat.clone();
+        let chat = chat.map(|chat| SessionShape::of(chat, &self.app.worlds, None));
+        let mut before = u32::MAX;
+        let mut at = talk.room.updated_at;
+
+        while before > 1 && !self.is_over(at) {
+            let lines = self
+                .app
+                .talks
+                .lines_before(talk, reader, before, LINES_AT_ONCE);
+            let lines = lines.await?;
+            before = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
                 at = line.at;
                 if self.fits(&line.text) {
-                    self.add(FoundTalkLine {
-                        kind: TalkKind::Chat,
-                        talk_id: chat.id.0,
-                        character_id: Some(shape.character_id),
-                        title: chat.title.as_deref().map(without_invisible),
-                        line_id: line.id.0,
-                        order: line.order,
-                        role: line.role,
-                        speaker: shape.speaker(line.role).to_owned(),
-                        content: line.text,
-                        at,
-                    });
+                    self.add(FoundTalkLine::of(talk, chat.as_ref(), line));
                 }
             }
-            through = after;
         }
         Ok(())
     }
+}
 
-    async fn in_room(&mut self, room: &Room, account: Uuid) -> Result<(), Problem> {
-        let Some(seat) = room.seat_of(account) else {
-            return Ok(());
-        };
-        let mut filter = RoomLineFilter::latest_of(room.id, seat, LINES_AT_ONCE).in_pieces();
-        let mut at = room.updated_at;
-        while filter.before > 1 && !self.is_over(at) {
-            let lines = self.app.store.room_lines(filter).await?;
-            filter.before = lines.first().map_or(0, |line| line.order);
-            for line in lines.into_iter().rev() {
-                at = line.at;
-                if self.fits(&line.text) {
-                    self.add(FoundTalkLine {
-                        kind: TalkKind::Room,
-                        talk_id: room.id.0,
-                        character_id: None,
-                        title: Some(room.state.title.clone()),
-                        line_id: line.id.0,
-                        order: line.order,
-                        role: line.role,
-                        speaker: room.name_of(line.seat).to_string(),
-                        content: line.text,
-                        at,
-                    });
-                }
+impl FoundTalkLine {
+    fn of(talk: &StoredTalk, chat: Option<&SessionShape>, line: RoomLine) -> Self {
+        let room = &talk.room;
+        let (kind, title, speaker) = match chat {
+            Some(chat) => (
+                TalkKind::Chat,
+                chat.title.clone(),
+                chat.speaker(line.role).to_owned(),
+            ),
+            None => {
+                let title = Some(room.state.title.clone());
+                (TalkKind::Room, title, room.name_of(line.seat).to_string())
             }
+        };
+        Self {
+            kind,
+            talk_id: room.id.0,
+            character_id: chat.map(|chat| chat.character_id),
+            title,
+            line_id: line.id.0,
+            order: line.order,
+            role: line.role,
+            speaker,
+            content: line.text,
+            at: line.at,
         }
-        Ok(())
     }
 }

@@ -1,10 +1,8 @@
 //! Posted facts as JSON.
 
 use crate::access::Viewer;
-use crate::problem::Problem;
 use parlor_model::World;
-use parlor_model::plot::{CastCircle, CircleMember, FACT_CHARS_MAX, PostedFact};
-use parlor_model::text::printable;
+use parlor_model::plot::{CastCircle, CircleMember, PostedFact};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -16,7 +14,7 @@ use uuid::Uuid;
 pub(crate) struct NewFact {
     /// A sentence or two that stand by themselves.
     #[schema(max_length = 1000)]
-    text: String,
+    pub(super) text: String,
     /// Its witnesses: characters, groups, or places with those who are there now. Default: everybody.
     #[schema(max_items = 1000)]
     pub(super) known_by: Option<Vec<String>>,
@@ -25,21 +23,6 @@ pub(crate) struct NewFact {
     pub(super) secret: bool,
     /// Id of the chat or room in which alone it happens: one of yours, or any for an administrator or operator.
     pub(super) talk: Option<Uuid>,
-}
-
-impl NewFact {
-    pub(super) fn checked_text(&self) -> Result<String, Problem> {
-        let text = self.text.trim();
-        if text.is_empty() || text.contains('\0') || text.chars().count() > FACT_CHARS_MAX {
-            let detail = format!(
-                "'text' must have 1 to {FACT_CHARS_MAX} characters and no NUL: split a longer one"
-            );
-            return Err(Problem::refused("invalid_text", detail)
-                .with("field", "text")
-                .with("limit", FACT_CHARS_MAX));
-        }
-        Ok(printable(text.to_owned()))
-    }
 }
 
 /// Something that has happened.

@@ -1,11 +1,8 @@
 //! A program tells a world, or one talk, that something has happened.
 
 pub(crate) mod case;
-mod in_talk;
 mod json;
-mod witnesses;
 
-use self::in_talk::NarratedTalk;
 use self::json::{FactList, FactShape, NewFact};
 use super::conversations::{derived_key, idempotency_key};
 use crate::access::Viewer;
@@ -16,10 +13,10 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
-use parlor_model::plot::{FACTS_MAX, PostedFact};
+use parlor_model::plot::PostedFact;
 use parlor_model::room::RoomLine;
-use parlor_model::{FactId, MessageId, World};
-use parlor_ports::facts::{FACTS_FRESH_FOR, FactPosting};
+use parlor_model::{ConversationId, FactId, MessageId, World};
+use parlor_talks::{StoredTalk, Talks};
 use serde::Deserialize;
 use utoipa::IntoParams;
 use uuid::Uuid;
@@ -52,12 +49,20 @@ pub(crate) async fn post_fact(
 ) -> Result<(StatusCode, Json<FactShape>), Problem> {
     let world = app.enter(&viewer, &world)?;
     // All is checked before the key is stored, so that a caller can fix a request and reuse its key.
-    let text = body.checked_text()?;
-    let known_by = witnesses::named(&app, &viewer, &world, body.known_by.as_deref()).await?;
-    let talk = NarratedTalk::find(&app, &viewer, &world, body.talk).await?;
+    let text = Talks::fact_text(&body.text)?;
+    let known_by = app
+        .talks
+        .witnesses(viewer.cast_view(), &world, body.known_by.as_deref());
+    let known_by = known_by.await?;
+    let talk = narrated_talk(&app, &viewer, &world, body.talk).await?;
     if let Some(talk) = &talk {
-        talk.check(&world, &known_by, body.secret)?;
+        if body.secret {
+            let detail = "the people in a talk read its narration: leave out 'secret' or 'talk'";
+            return Err(Problem::refused("secret_in_talk", detail).with("field", "secret"));
+        }
+        Talks::check_witnesses(talk, &world, &known_by)?;
     }
+
     let id = match idempotency_key(&headers)? {
         Some(key) => derived_key(&app, &world, &format!("fact {key}"), &body).await?,
         None => (app.ids)(),
@@ -72,29 +77,14 @@ pub(crate) async fn post_fact(
     match talk {
         Some(talk) => {
             let line = RoomLine::narration(MessageId(id), fact.text.clone(), fact.at);
-            talk.narrate(&app, line, &fact.known_by).await?;
+            app.talks.narrate(&talk, line, &fact.known_by).await?;
         }
-        None => keep(&app, &world, &fact).await?,
+        None => app.talks.post_fact(&world, &fact).await?,
     }
     Ok((
         StatusCode::CREATED,
         Json(FactShape::of(fact, &viewer, &world)),
     ))
-}
-
-async fn keep(app: &AppState, world: &World, fact: &PostedFact) -> Result<(), Problem> {
-    if app
-        .store
-        .post_fact(&world.name, fact, FACTS_MAX as u32)
-        .await?
-        == FactPosting::Full
-    {
-        let detail =
-            format!("the world has {FACTS_MAX} posted facts: withdraw those that no longer matter");
-        return Err(Problem::refused("too_many_facts", detail).with("limit", FACTS_MAX));
-    }
-    tokio::time::sleep(FACTS_FRESH_FOR).await;
-    Ok(())
 }
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -166,12 +156,36 @@ pub(crate) async fn withdraw_fact(
         Problem::not_found("unknown_fact", detail)
     };
     let id: FactId = id.parse().map_err(|_| unknown())?;
-    let is_known = match NarratedTalk::find(&app, &viewer, &world, query.talk).await? {
-        Some(talk) => talk.withdraw(&app, MessageId(id.0)).await?,
-        None => app.store.withdraw_fact(&world.name, id).await?,
+    let is_known = match narrated_talk(&app, &viewer, &world, query.talk).await? {
+        Some(talk) => app.talks.withdraw_narration(&talk, MessageId(id.0)).await?,
+        None => app.talks.withdraw_fact(&world, id).await?,
     };
-    tokio::time::sleep(FACTS_FRESH_FOR).await;
     is_known
         .then_some(StatusCode::NO_CONTENT)
         .ok_or_else(unknown)
+}
+
+/// The talk that a request names, if it names one. Somebody else's talk is reported as unknown.
+async fn narrated_talk(
+    app: &AppState,
+    viewer: &Viewer,
+    world: &World,
+    id: Option<Uuid>,
+) -> Result<Option<StoredTalk>, Problem> {
+    let Some(id) = id else {
+        return Ok(None);
+    };
+    let talk = app.talks.load(ConversationId(id).into()).await?;
+    match talk {
+        Some(talk) if talk.room.world == world.name && viewer.may_narrate_in(&talk.room) => {
+            Ok(Some(talk))
+        }
+        _ => {
+            let detail = format!(
+                "you have no chat or room {id} in '{}': send its owner's token, or an administrator's",
+                world.name
+            );
+            Err(Problem::refused("unknown_talk", detail).with("field", "talk"))
+        }
+    }
 }

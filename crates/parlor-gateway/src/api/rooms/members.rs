@@ -1,7 +1,6 @@
-//! Room membership: invitations, adding characters, coming and going.
+//! Room membership: accepting invitations, coming and going.
 
-use super::json::RoomShape;
-use super::planner::RoomPlanner;
+use crate::api::talk::shapes::RoomShape;
 use crate::auth::Person;
 use crate::extract::{Id, JsonBody, Path, parse_id};
 use crate::openapi::errors::{IdErrors, RoomErrors};
@@ -10,9 +9,7 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_model::room::RoomCharacter;
-use parlor_model::{ConversationId, Name, Slug};
-use parlor_ports::chat::ChatError;
+use parlor_model::ConversationId;
 use parlor_ports::rooms::{RoomCommand, RoomError};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -48,7 +45,7 @@ pub(crate) async fn preview_room_invitation(
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
 ) -> Result<Json<InvitationPreview>, Problem> {
-    let room = app.rooms()?.invited_to(&invitation.invite).await?;
+    let room = app.talks.invited_to(&invitation.invite).await?;
     let host = room
         .seat_of(room.owner)
         .ok_or(RoomError::UnknownInvitation)?;
@@ -76,31 +73,9 @@ pub(crate) async fn accept_room_invitation(
     State(app): State<AppState>,
     JsonBody(invitation): JsonBody<RoomInvitation>,
 ) -> Result<Json<RoomShape>, Problem> {
-    let rooms = app.rooms()?;
-    let visitor = app.visitor(&person).await?;
-    let room = rooms.accept(&visitor, &invitation.invite).await?;
+    let visitor = app.talks.visitor(person.account.0).await?;
+    let room = app.talks.accept(&visitor, &invitation.invite).await?;
     Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
-}
-
-/// Make a new invitation
-///
-/// The previous one stops working. Those who were removed may take the new one.
-#[utoipa::path(post, path = "/me/rooms/{id}/invite", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")),
-    responses(
-        (status = 200, body = RoomShape, description = "The room, with `invite` and `link`."),
-        (status = 403, description = "`not_owner`"),
-        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
-        IdErrors,
-    ))]
-pub(crate) async fn renew_room_invitation(
-    person: Person,
-    State(app): State<AppState>,
-    Id(id): Id<ConversationId>,
-) -> Result<Json<RoomShape>, Problem> {
-    let (room, code) = app.rooms()?.invite(person.account.0, id).await?;
-    let shape = RoomShape::of(&room, person.account.0, &app.worlds);
-    Ok(Json(shape.with_invitation(code)))
 }
 
 /// Revoke the invitation
@@ -118,63 +93,10 @@ pub(crate) async fn revoke_room_invitation(
     State(app): State<AppState>,
     Id(id): Id<ConversationId>,
 ) -> Result<StatusCode, Problem> {
-    app.rooms()?
-        .command(person.account.0, id, RoomCommand::RevokeInvitation)
+    app.talks
+        .rearrange(person.account.0, id, RoomCommand::RevokeInvitation)
         .await?;
     Ok(StatusCode::NO_CONTENT)
-}
-
-/// A character to add to a room.
-#[derive(Debug, Clone, Deserialize, ToSchema)]
-#[schema(example = json!({"character": "wren-delacroix"}))]
-pub(crate) struct RoomNewcomer {
-    /// Slug, id or name of a character of the room's world.
-    character: String,
-}
-
-impl RoomNewcomer {
-    pub(super) async fn find(
-        self,
-        app: &AppState,
-        person: Person,
-        world: &Slug,
-    ) -> Result<(RoomCharacter, Name), Problem> {
-        let planner = RoomPlanner {
-            app,
-            account: person.account,
-            viewer: person.into(),
-        };
-        let unknown = ChatError::UnknownCharacter(excerpt(&self.character));
-        let world = app.world(world.as_str())?;
-        let mut found = planner.characters(&world, &[self.character]).await?;
-        Ok(found.pop().ok_or(unknown)?)
-    }
-}
-
-/// Bring a character
-///
-/// They know nothing of what was said without them.
-#[utoipa::path(post, path = "/me/rooms/{id}/characters", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
-    params(("id" = Uuid, Path, description = "Id of the room.")), request_body(content = RoomNewcomer),
-    responses(
-        (status = 200, body = RoomShape),
-        (status = 403, description = "`not_owner`"),
-        (status = 404, description = "`unknown_character`, `unknown_world`"),
-        (status = 409, description = "`room_full`"),
-        IdErrors, RoomErrors,
-    ))]
-pub(crate) async fn bring_character(
-    person: Person,
-    State(app): State<AppState>,
-    Id(id): Id<ConversationId>,
-    JsonBody(newcomer): JsonBody<RoomNewcomer>,
-) -> Result<Json<RoomShape>, Problem> {
-    let account = person.account;
-    let world = app.room(&person, id).await?.world;
-    let (character, name) = newcomer.find(&app, person, &world).await?;
-    let bring = RoomCommand::Bring(character, name);
-    let room = app.rooms()?.command(account.0, id, bring).await?;
-    Ok(Json(RoomShape::of(&room, account.0, &app.worlds)))
 }
 
 /// Whether somebody is at the table.
@@ -201,9 +123,8 @@ pub(crate) async fn set_member_present(
     JsonBody(presence): JsonBody<RoomPresence>,
 ) -> Result<Json<RoomShape>, Problem> {
     let command = RoomCommand::SetPresent(Some(seat), presence.present);
-    let rooms = app.rooms()?;
     let id = parse_id(&id)?;
-    let room = rooms.command(person.account.0, id, command).await?;
+    let room = app.talks.rearrange(person.account.0, id, command).await?;
     Ok(Json(RoomShape::of(&room, person.account.0, &app.worlds)))
 }
 
@@ -227,6 +148,6 @@ pub(crate) async fn remove_member(
     let unknown = |_| RoomError::UnknownMember(excerpt(&seat));
     let id = parse_id(&id)?;
     let command = RoomCommand::Remove(seat.parse().map_err(unknown)?);
-    app.rooms()?.command(person.account.0, id, command).await?;
+    app.talks.rearrange(person.account.0, id, command).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -1,43 +1,73 @@
 //! An answer as the body of a response.
 
 use super::request::{RequestConnection, RequestEvent};
-use super::seat::{ClientRequest, TalkSeat};
 use super::stream;
 use crate::problem::Problem;
+use crate::ws::frame::state_in_words;
+use crate::ws::line::{LineShape, RoomLineShape, ShownLine};
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use parlor_model::AnswerState;
-use parlor_model::room::NamedRoomLine;
 use parlor_model::shown_help::ShownHelp;
+use parlor_talks::{AwaitedAnswer, SeatRequest, TalkForm};
 use serde::Serialize;
 use std::time::Duration;
+use utoipa::ToSchema;
 
 /// Shorter than the request deadline and than proxies' idle timeouts.
 const WAIT_MAX: Duration = Duration::from_secs(25);
 
-/// A line, and what has come of it.
-pub(crate) struct AnswerOutcome {
-    pub(crate) line: NamedRoomLine,
-    /// Where to get help, if the line calls for that.
-    pub(crate) help: Option<String>,
-    /// Oldest first.
-    pub(crate) answers: Vec<NamedRoomLine>,
-    /// `None` if all went well.
-    pub(crate) state: Option<AnswerState>,
+/// A line and the character's answer.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct AnsweredLine {
+    /// The line that was answered; for a regenerated or continued line, its previous state.
+    line: LineShape,
+    /// The character's line; omitted if there is none, or none yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answer: Option<LineShape>,
+    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+    /// `unavailable` or `out_of_budget`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    state: Option<AnswerState>,
+    /// The same in a sentence for the person.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<&'static str>,
 }
 
-/// Carries out a request that makes a character write. Streams the answer as it is written, or waits for it and
-/// responds with a `Body`.
-pub(crate) async fn respond<Body: From<AnswerOutcome> + Serialize>(
-    mut connection: RequestConnection<impl TalkSeat>,
-    request: ClientRequest,
+/// A line of a room, and what the characters said to it.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct AnsweredRoomLine {
+    /// The line that was answered.
+    line: RoomLineShape,
+    /// The first of `answers`; omitted if there is none, or none yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    answer: Option<RoomLineShape>,
+    /// The answers, and what characters said to those; oldest first. Empty if no character felt addressed.
+    answers: Vec<RoomLineShape>,
+    /// Omitted if all went well; otherwise `writing`, `slow`, `stopped`, `broken_off`, `cut_off`, `too_slow`, `refused`,
+    /// `unavailable` or `out_of_budget`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    state: Option<AnswerState>,
+    /// The same in a sentence for the person.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    message: Option<&'static str>,
+}
+
+/// Carries out a request that makes a character write. Streams the answer as it is written, or waits for it.
+pub(crate) async fn respond(
+    mut connection: RequestConnection,
+    request: SeatRequest,
     is_streamed: bool,
 ) -> Result<Response, Problem> {
-    let mut awaited = connection.ask(request).await?;
+    let seat = connection.client.subscription.seat.clone();
+    let mut awaited = seat.ask(&connection.talk, request).await?;
     if is_streamed {
         return Ok(stream::respond(connection, Some(awaited)));
     }
+
     let waiting = async {
         while !awaited.is_over {
             if let RequestEvent::End = connection.follow(&mut awaited).await {
@@ -51,17 +81,48 @@ pub(crate) async fn respond<Body: From<AnswerOutcome> + Serialize>(
         state if awaited.is_over => (StatusCode::OK, state),
         state => (StatusCode::ACCEPTED, state.or(Some(AnswerState::Writing))),
     };
-    let seat = &connection.client.seat;
-    let world = seat.parts().worlds.get(&connection.talk.world);
+
+    let world = connection
+        .client
+        .door
+        .talks
+        .worlds
+        .get(&connection.talk.world);
     let crisis = world.as_ref().and_then(|world| world.crisis.as_deref());
     let help = std::iter::once(&awaited.line)
         .chain(&awaited.answers)
         .find_map(|named| ShownHelp::with_line(crisis, seat.slot().seat, &named.line));
-    let outcome = AnswerOutcome {
-        line: awaited.line,
-        help: help.map(|help| help.text),
-        answers: awaited.answers,
-        state,
-    };
-    Ok((status, Json(Body::from(outcome))).into_response())
+    let help = help.map(|help| help.text);
+    Ok((status, body(seat.form(), awaited, help, state)).into_response())
+}
+
+fn body(
+    form: TalkForm,
+    awaited: AwaitedAnswer,
+    help: Option<String>,
+    state: Option<AnswerState>,
+) -> Response {
+    let named = awaited.line;
+    let line = ShownLine { named, help };
+    let answers: Vec<_> = awaited.answers.into_iter().map(ShownLine::from).collect();
+    let answer = answers.first().cloned();
+    let message = state.map(state_in_words);
+
+    match form {
+        TalkForm::Chat => Json(AnsweredLine {
+            line: line.into(),
+            answer: answer.map(Into::into),
+            state,
+            message,
+        })
+        .into_response(),
+        TalkForm::Room => Json(AnsweredRoomLine {
+            line: line.into(),
+            answer: answer.map(Into::into),
+            answers: answers.into_iter().map(Into::into).collect(),
+            state,
+            message,
+        })
+        .into_response(),
+    }
 }

@@ -1,12 +1,16 @@
 //! Turns a talk's updates into frames for one client, over a WebSocket or as server-sent events.
 
 use super::actions::ActionFrames;
+use super::door::TalkDoor;
+use crate::ws::CloseReason;
+use crate::ws::client_frame::{FrameMistake, read};
 use crate::ws::frame::ServerFrame;
 use axum::extract::ws::Utf8Bytes;
-use parlor_model::room::{NamedRoomLine, RoomLine, SeatNumber};
+use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{ConversationId, CrisisHelp};
-use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::SeatRequest;
 use std::sync::Arc;
 
 /// The frames that a client understands.
@@ -16,6 +20,12 @@ pub(crate) trait FrameSet: Sync {
 
     /// The frame for any other update, if the set has one.
     fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes>;
+
+    /// Parses a frame that the client has sent.
+    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake>;
+
+    /// Why a socket is closed once the talk, or the seat in it, is gone.
+    fn gone(&self) -> CloseReason;
 }
 
 /// A chat's frames, on which a room's are built.
@@ -36,7 +46,7 @@ impl ChatFrames {
 pub(crate) struct FrameEncoder {
     talk: ConversationId,
     reader: SeatNumber,
-    set: &'static dyn FrameSet,
+    pub(super) set: &'static dyn FrameSet,
     crisis: Option<Arc<CrisisHelp>>,
     /// The order of the latest line that was sent, or said before the client came.
     last: u32,
@@ -46,16 +56,17 @@ pub(crate) struct FrameEncoder {
 
 impl FrameEncoder {
     pub(crate) fn new(
-        connection: &TalkConnection,
+        talk: &Room,
+        reader: SeatNumber,
         set: &'static dyn FrameSet,
         crisis: Option<Arc<CrisisHelp>>,
     ) -> Self {
         Self {
-            talk: connection.slot.talk,
-            reader: connection.slot.seat,
+            talk: talk.id,
+            reader,
             set,
             crisis,
-            last: connection.room.state.lines,
+            last: talk.state.lines,
             actions: None,
         }
     }
@@ -112,6 +123,15 @@ impl FrameEncoder {
 }
 
 impl FrameSet for ChatFrames {
+    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake> {
+        let frame = read(frame, door.text_bytes_max, self.has_commands)?;
+        Ok(frame.into_request(&*door.talks.ids))
+    }
+
+    fn gone(&self) -> CloseReason {
+        CloseReason::GONE
+    }
+
     fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
         ServerFrame::line(talk, &named.line).text()
     }

@@ -1,13 +1,16 @@
-//! What the doors to talks share. A [`seat`] translates for the service of one shape of talk; a [`client`] is a seat
-//! with its updates, and is served over a [`socket`] or for one [`request`].
+//! What the routes of chats and rooms share, above the service [`parlor_talks::Talks`]. A [`client`] is a subscription
+//! whose updates become frames, and is served over a [`socket`] or for one [`request`].
 
 mod actions;
 pub(crate) mod answer;
-pub(crate) mod awaited;
 pub(crate) mod client;
+pub(crate) mod door;
 pub(crate) mod encoder;
+pub(crate) mod handlers;
 pub(crate) mod options;
 pub(crate) mod request;
-pub(crate) mod seat;
+pub(crate) mod requests;
+pub(crate) mod room_frames;
+pub(crate) mod shapes;
 pub(crate) mod socket;
 pub(crate) mod stream;

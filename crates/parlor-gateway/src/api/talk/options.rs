@@ -1,13 +1,86 @@
-//! The title and the options of a talk: what its owner may choose, and what its members see of that.
+//! The title and the options of a talk as JSON: what its owner may choose, and what its members see of that.
 
 use crate::problem::Problem;
-use parlor_model::room::{NOTE_CHARS_MAX, Room, TalkChange, TalkOptions, TalkSetup};
-use parlor_model::session::TITLE_CHARS_MAX;
+use crate::ws::line::ExportedLine;
+use chrono::{DateTime, Utc};
+use parlor_model::room::{Room, TalkChange, TalkOptions};
+use parlor_model::talk_options::TalkChoices;
 use parlor_model::text::without_invisible;
-use parlor_model::{Character, World};
+use parlor_model::{Session, World};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
+
+/// Takes the choices out of a request that begins a talk.
+macro_rules! choices {
+    ($request:expr) => {
+        TalkChoices {
+            changeable: TalkChange {
+                title: $request.title.take(),
+                greeting: $request.greeting,
+                note: $request.note.take(),
+                shares_story: None,
+            },
+            is_blank: $request.blank.unwrap_or_default(),
+        }
+    };
+}
+
+/// The character to talk with.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"character": "ines-okafor"}))]
+pub(crate) struct NewSession {
+    /// Id or slug of the character.
+    pub(crate) character: String,
+    /// Slug of the world, if several have a character with this slug.
+    pub(crate) world: Option<String>,
+    /// The title shown in lists. Defaults to the beginning of your first line.
+    #[schema(max_length = 80)]
+    title: Option<String>,
+    /// The `number` of one of the `greetings` of the character. Defaults to 0.
+    greeting: Option<usize>,
+    /// An author's note, which a language model is given with every line.
+    #[schema(max_length = 2000)]
+    note: Option<String>,
+    /// True: begin without what the character knows from other talks. Nothing is erased.
+    blank: Option<bool>,
+}
+
+impl NewSession {
+    pub(crate) fn take_choices(&mut self) -> TalkChoices {
+        choices!(self)
+    }
+}
+
+/// Who the room is with: `characters`, or those in a `conversation` or at a `place`.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
+pub(crate) struct RoomRequest {
+    /// Slugs, ids or names; in a world of companions your own come first.
+    pub(crate) characters: Option<Vec<String>>,
+    /// Join those who talk in this conversation.
+    pub(crate) conversation: Option<Uuid>,
+    /// Join those who are at the place of this slug.
+    pub(crate) place: Option<String>,
+    /// Slug of the world, if several could be meant.
+    pub(crate) world: Option<String>,
+    /// The title shown in lists. Defaults to the names of the characters.
+    #[schema(max_length = 80)]
+    title: Option<String>,
+    /// The `number` of one of the `greetings` of the first character. Defaults to 0.
+    greeting: Option<usize>,
+    /// An author's note, which a language model is given with every line.
+    #[schema(max_length = 2000)]
+    note: Option<String>,
+    /// True: begin without what the characters know from other talks. Nothing is erased.
+    blank: Option<bool>,
+}
+
+impl RoomRequest {
+    pub(crate) fn take_choices(&mut self) -> TalkChoices {
+        choices!(self)
+    }
+}
 
 /// What to change about a talk. What is left out stays as it is.
 #[derive(Debug, Default, PartialEq, Deserialize, ToSchema)]
@@ -28,84 +101,23 @@ pub(crate) struct TalkWish {
 }
 
 impl TalkWish {
-    /// For a talk that exists. `greeter` is the character whose greeting opens it.
-    pub(crate) fn change(self, greeter: Option<&Character>) -> Result<TalkChange, Problem> {
-        if self == Self::default() {
-            let detail =
-                "nothing would change: give a 'title', a 'greeting', a 'note' or 'share_story'";
-            return Err(Problem::malformed("wrong_type", detail));
-        }
-        self.checked(greeter)
-    }
-
-    /// For a talk that begins. An empty title leaves it to be named after its first line or its characters.
-    pub(crate) fn setup(
-        mut self,
-        greeter: Option<&Character>,
-        blank: Option<bool>,
-    ) -> Result<TalkSetup, Problem> {
-        self.title
-            .take_if(|title| without_invisible(title).is_empty());
-        let chosen = self.checked(greeter)?;
-        Ok(TalkSetup {
-            title: chosen.title,
-            options: TalkOptions {
-                greeting: chosen.greeting.unwrap_or_default(),
-                note: chosen.note.unwrap_or_default(),
-                is_blank: blank.unwrap_or_default(),
-                shares_story: false,
-            },
-        })
-    }
-
-    fn checked(self, greeter: Option<&Character>) -> Result<TalkChange, Problem> {
-        Ok(TalkChange {
-            title: self.title.as_deref().map(title).transpose()?,
-            greeting: self
-                .greeting
-                .map(|number| greeting(number, greeter))
-                .transpose()?,
-            note: self.note.as_deref().map(note).transpose()?,
-            shares_story: self.share_story,
-        })
-    }
-}
-
-fn title(text: &str) -> Result<String, Problem> {
-    let title = without_invisible(text);
-    if !(1..=TITLE_CHARS_MAX).contains(&title.chars().count()) || title.contains(char::is_control) {
+    /// The error for a request without any field.
+    pub(crate) fn nothing_to_change() -> Problem {
         let detail =
-            format!("give a 'title' of one line with 1 to {TITLE_CHARS_MAX} visible characters");
-        return Err(Problem::refused("invalid_title", detail).with("field", "title"));
+            "nothing would change: give a 'title', a 'greeting', a 'note' or 'share_story'";
+        Problem::malformed("wrong_type", detail)
     }
-    Ok(title)
 }
 
-/// 0 is always allowed: it is what a talk has when nothing is chosen.
-fn greeting(number: usize, greeter: Option<&Character>) -> Result<usize, Problem> {
-    if number == 0 || greeter.is_some_and(|me| me.greeting(number, &[]).is_some()) {
-        return Ok(number);
+impl From<TalkWish> for TalkChange {
+    fn from(wish: TalkWish) -> Self {
+        Self {
+            title: wish.title,
+            greeting: wish.greeting,
+            note: wish.note,
+            shares_story: wish.share_story,
+        }
     }
-    let detail = match greeter {
-        Some(me) => format!(
-            "{} has no greeting {number}: give a 'number' from the character's 'greetings'",
-            me.name
-        ),
-        None => "nobody greets in this talk: leave 'greeting' out".to_owned(),
-    };
-    Err(Problem::refused("invalid_greeting", detail).with("field", "greeting"))
-}
-
-fn note(text: &str) -> Result<String, Problem> {
-    let note = text.trim();
-    let is_unprintable = |c: char| c.is_control() && !c.is_whitespace();
-    if note.chars().count() > NOTE_CHARS_MAX || note.contains(is_unprintable) {
-        let detail = format!(
-            "give a 'note' of at most {NOTE_CHARS_MAX} characters, without control characters"
-        );
-        return Err(Problem::refused("invalid_note", detail).with("field", "note"));
-    }
-    Ok(note.to_owned())
 }
 
 /// How a talk opens, and what its owner has chosen for it.
@@ -149,6 +161,56 @@ impl TalkOptionsShape {
         Self {
             share_story: (is_owner && was_chat).then_some(room.state.options.shares_story),
             ..Self::new(room.options_for(account), greeting.map(|(_, words)| words))
+        }
+    }
+}
+
+/// A talk with a character.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ExportedSession {
+    /// Its id.
+    id: Uuid,
+    /// Slug of the world.
+    world: String,
+    /// Slug of the character.
+    character: String,
+    /// What the character calls the person.
+    username: String,
+    /// What it is about.
+    title: Option<String>,
+    /// Which of the character's greetings opens it.
+    greeting_number: usize,
+    /// The author's note; empty if there is none.
+    note: String,
+    /// It began without what the character knew from other talks.
+    blank: bool,
+    /// When it began.
+    created_at: DateTime<Utc>,
+    /// When something was last said, or it was opened or closed.
+    updated_at: DateTime<Utc>,
+    /// When it was closed.
+    ended_at: Option<DateTime<Utc>>,
+    /// All that was said.
+    lines: Vec<ExportedLine>,
+}
+
+impl ExportedSession {
+    /// The session without its lines, which are written afterwards.
+    pub(crate) fn head(session: &Session) -> Self {
+        Self {
+            id: session.id.0,
+            world: session.world.to_string(),
+            character: session.address.to_string(),
+            username: session.username.clone(),
+            title: session.title.as_deref().map(without_invisible),
+            greeting_number: session.options.greeting,
+            note: session.options.note.clone(),
+            blank: session.options.is_blank,
+            created_at: session.created_at,
+            updated_at: session.updated_at,
+            ended_at: session.ended_at,
+            lines: Vec::new(),
         }
     }
 }

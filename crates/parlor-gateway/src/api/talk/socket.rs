@@ -1,8 +1,7 @@
 //! A person's WebSocket in a talk, from the first frame to the last.
 
-use super::client::{ClientEvent, TalkClient};
-use super::seat::{ClientRequest, TalkSeat};
-use crate::auth::{SignInWatch, last_use};
+use super::client::TalkClient;
+use crate::auth::SignInWatch;
 use crate::ws::frame::ServerFrame;
 use crate::ws::socket::{CloseReason, Ending, Incoming, TimedSocket};
 use axum::extract::ws::{Utf8Bytes, WebSocket};
@@ -12,20 +11,21 @@ use parlor_ports::retention::UsedThing;
 use parlor_ports::rooms::{RoomError, SentRoomLine};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::{SeatRequest, SubscriptionEvent, TalkError, TalkSeat};
 
-pub(crate) struct TalkSocket<Seat> {
+pub(crate) struct TalkSocket {
     socket: TimedSocket,
-    client: TalkClient<Seat>,
+    client: TalkClient,
 }
 
 /// What is sent to a request's sender alone. All other results reach them as they do everybody else.
-type OwnReply = Result<Option<Utf8Bytes>, RoomError>;
+type OwnReply = Result<Option<Utf8Bytes>, TalkError>;
 
 // What is boxed here takes no space in the task for as long as the connection is open.
-impl<Seat: TalkSeat> TalkSocket<Seat> {
+impl TalkSocket {
     /// It is boxed, as the future that serves it would otherwise hold it twice.
-    pub(crate) fn new(socket: WebSocket, client: TalkClient<Seat>) -> Box<Self> {
-        let socket = TimedSocket::new(socket, client.seat.parts().limits);
+    pub(crate) fn new(socket: WebSocket, client: TalkClient) -> Box<Self> {
+        let socket = TimedSocket::new(socket, client.door.limits);
         Box::new(Self { socket, client })
     }
 
@@ -38,20 +38,22 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
         };
 
         self.record_use();
-        self.client.seat.leave().await;
+        self.client.subscription.seat.leave().await;
         Box::pin(self.socket.end(ended)).await;
     }
 
     fn record_use(&self) {
-        let seat = &self.client.seat;
-        let slot = seat.slot();
-        last_use::record(seat.parts().auth, slot.account, UsedThing::Talk(slot.talk));
+        let slot = self.client.subscription.seat.slot();
+        self.client
+            .door
+            .auth
+            .record_use(slot.account, UsedThing::Talk(slot.talk));
     }
 
     async fn begin(&mut self, first: Utf8Bytes) -> Result<(), Ending> {
         self.socket.send(first).await?;
         loop {
-            let missed = self.client.missed().await;
+            let missed = self.client.subscription.missed().await;
             let missed = missed.map_err(|error| Ending::Close(CloseReason::of(&error)))?;
             if missed.is_empty() {
                 return Ok(());
@@ -64,16 +66,16 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
 
     /// Runs until there is a reason to close the connection.
     async fn run(&mut self, signed_in: &SignInWatch) -> Result<(), Ending> {
-        let shutdown = self.client.seat.parts().shutdown.clone();
+        let shutdown = self.client.door.shutdown.clone();
         let mut signed_out = std::pin::pin!(signed_in.ended());
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return Err(Ending::Close(CloseReason::LEAVING)),
                 end = &mut signed_out => return Err(Ending::Close(end.into())),
-                event = self.client.next() => match event {
-                    ClientEvent::Update(update) => Box::pin(self.send_updates(update)).await?,
-                    ClientEvent::ConfirmDue => Box::pin(self.client.confirm()).await,
-                    ClientEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW)),
+                event = self.client.subscription.next() => match event {
+                    SubscriptionEvent::Update(update) => Box::pin(self.send_updates(update)).await?,
+                    SubscriptionEvent::ConfirmDue => Box::pin(self.client.subscription.confirm()).await,
+                    SubscriptionEvent::FellBehind => return Err(Ending::Close(CloseReason::SLOW)),
                 },
                 incoming = self.socket.next() => match incoming? {
                     Incoming::Text(text) => Box::pin(self.handle_frame(&text)).await?,
@@ -88,7 +90,7 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
         let mut next = Some(first);
         while let Some(update) = next {
             match &update {
-                TalkUpdate::Gone => return Err(Ending::Close(Seat::GONE)),
+                TalkUpdate::Gone => return Err(Ending::Close(self.client.encoder.set.gone())),
                 TalkUpdate::Lines(lines) => {
                     for line in lines {
                         self.send_line(line).await?;
@@ -100,7 +102,7 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
                     }
                 }
             }
-            next = self.client.waiting();
+            next = self.client.subscription.waiting();
         }
         Ok(())
     }
@@ -116,29 +118,29 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
 
     async fn handle_frame(&mut self, text: &str) -> Result<(), Ending> {
         // Or a client that sends a lot would be mistaken for a slow reader.
-        if let Some(update) = self.client.waiting() {
+        if let Some(update) = self.client.subscription.waiting() {
             self.send_updates(update).await?;
         }
         self.carry_out(text).await?;
-        self.client.put_off_confirming();
+        self.client.subscription.put_off_confirming();
         Ok(())
     }
 
     async fn carry_out(&mut self, text: &str) -> Result<(), Ending> {
-        let seat = &self.client.seat;
-        let request = match seat.read(text) {
+        let seat = &self.client.subscription.seat;
+        let request = match self.client.encoder.set.read(text, &self.client.door) {
             Ok(_) if !seat.may_meet() => return Err(Ending::Close(CloseReason::UNKNOWN)),
             Ok(request) => request,
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
         };
         self.socket.reset_failures();
         let reply = match request {
-            ClientRequest::Line(line) => say(&self.client, line).await,
-            ClientRequest::Command(command) => run_command(seat, command).await,
-            ClientRequest::Seating(command) => seat.rearrange(command).await.map(|()| None),
+            SeatRequest::Line(line) => say(&self.client, line).await,
+            SeatRequest::Command(command) => run_command(seat, command).await,
+            SeatRequest::Seating(command) => seat.rearrange(command).await.map(|()| None),
         };
         let reply = reply.unwrap_or_else(|error| {
-            if let RoomError::Chat(ChatError::Port(error)) = &error {
+            if let TalkError::Room(RoomError::Chat(ChatError::Port(error))) = &error {
                 tracing::warn!(%error, talk = %seat.slot().talk, "a talk could not be changed");
             }
             Some(ServerFrame::refusal(error).text())
@@ -150,17 +152,17 @@ impl<Seat: TalkSeat> TalkSocket<Seat> {
     }
 }
 
-async fn say(client: &TalkClient<impl TalkSeat>, line: SentRoomLine) -> OwnReply {
-    match client.seat.say(line).await {
+async fn say(client: &TalkClient, line: SentRoomLine) -> OwnReply {
+    match client.subscription.seat.say(line).await {
         // The echo of a resent line does not go round again, but its sender still waits for one.
         Ok(said) => Ok(said.and_then(|said| client.encoder.repeated(&said))),
         // The close code says so.
-        Err(RoomError::Chat(ChatError::UnknownSession(_))) => Ok(None),
+        Err(TalkError::Room(RoomError::Chat(ChatError::UnknownSession(_)))) => Ok(None),
         Err(error) => Err(error),
     }
 }
 
-async fn run_command(seat: &impl TalkSeat, command: TalkCommand) -> OwnReply {
+async fn run_command(seat: &TalkSeat, command: TalkCommand) -> OwnReply {
     let TalkOutcome::Branched(branch) = seat.command(command).await? else {
         return Ok(None);
     };

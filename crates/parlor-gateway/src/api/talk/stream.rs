@@ -1,8 +1,6 @@
 //! The frames of a talk as server-sent events.
 
-use super::awaited::AwaitedAnswer;
 use super::request::{RequestConnection, RequestEvent};
-use super::seat::TalkSeat;
 use crate::api::events::{EVENT_STREAM, EVENT_STREAM_HEADERS};
 use axum::body::Body;
 use axum::extract::ws::Utf8Bytes;
@@ -12,6 +10,7 @@ use futures::{StreamExt, stream};
 use parlor_model::room::NamedRoomLine;
 use parlor_model::{MessageId, SpeakerRole};
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::AwaitedAnswer;
 use std::convert::Infallible;
 use std::time::{Duration, Instant};
 
@@ -32,8 +31,8 @@ pub(crate) fn last_event(headers: &HeaderMap) -> Option<MessageId> {
     headers.get("last-event-id")?.to_str().ok()?.parse().ok()
 }
 
-struct TalkStream<Seat: TalkSeat> {
-    connection: RequestConnection<Seat>,
+struct TalkStream {
+    connection: RequestConnection,
     /// The stream ends once this answer is complete.
     awaited: Option<AwaitedAnswer>,
     heard_at: Instant,
@@ -41,7 +40,7 @@ struct TalkStream<Seat: TalkSeat> {
 
 /// Streams the lines that the caller missed, then its live updates.
 pub(crate) fn respond(
-    mut connection: RequestConnection<impl TalkSeat>,
+    mut connection: RequestConnection,
     awaited: Option<AwaitedAnswer>,
 ) -> Response {
     connection.is_endless = awaited.is_none();
@@ -58,7 +57,7 @@ pub(crate) fn respond(
     (EVENT_STREAM_HEADERS, Body::from_stream(body)).into_response()
 }
 
-impl<Seat: TalkSeat> TalkStream<Seat> {
+impl TalkStream {
     /// For a request that is repeated: the events of its line and its answers, as far as they were there on connecting.
     fn said_before(&mut self) -> String {
         let Some(awaited) = &self.awaited else {
@@ -74,11 +73,11 @@ impl<Seat: TalkSeat> TalkStream<Seat> {
 
     async fn next(&mut self) -> Option<String> {
         // If they can't be read, the client asks again with its last event.
-        let missed = self.connection.client.missed().await.ok()?;
+        let missed = self.connection.client.subscription.missed().await.ok()?;
         if !missed.is_empty() {
             return Some(missed.iter().map(|line| self.line_events(line)).collect());
         }
-        let idle_max = self.connection.client.seat.parts().limits.idle_max;
+        let idle_max = self.connection.client.door.limits.idle_max;
         let silent_since = Instant::now();
         while !self.is_complete() && self.heard_at.elapsed() <= idle_max {
             let event = match &mut self.awaited {

@@ -118,12 +118,7 @@ pub(crate) async fn delete(
     State(app): State<AppState>,
 ) -> Result<StatusCode, Problem> {
     app.auth.is_still(&person).await?;
-    let account = person.account.0;
-    if let Some(chat) = &app.chat {
-        // Anybody connected to one of these sessions is disconnected.
-        chat.delete_all(account).await?;
-    }
-    if app.store.delete_account(person.account).await? {
+    if app.talks.delete_person(person.account.0).await? {
         app.auth.ended.look().await;
         characters::refresh_casts(&app).await;
         Ok(StatusCode::NO_CONTENT)

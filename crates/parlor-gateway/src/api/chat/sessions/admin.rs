@@ -1,16 +1,24 @@
 //! Lets an administrator read somebody's chats with characters. Every access is logged with both account ids, but
 //! never with the content.
 
-use super::{LineList, LinesQuery, ListQuery, SessionList, lines_page, sessions_page};
+use super::{ListQuery, chats, list_json};
+use crate::api::chat::operations::LinesQuery;
+use crate::api::talk::door::TalkDoor;
+use crate::api::talk::handlers::lines_json;
+use crate::api::talk::requests::RoomLinesQuery;
+use crate::api::talk::shapes::SessionList;
 use crate::auth::Admin;
 use crate::extract::{Id, Path, Query};
 use crate::openapi::errors::{AdminErrors, IdErrors};
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::ws::line::LineList;
 use axum::Json;
 use axum::extract::State;
+use axum::response::Response;
 use parlor_model::ConversationId;
 use parlor_model::account::Username;
+use parlor_talks::{TalkForm, TalkRef};
 
 /// Somebody's talks with characters
 ///
@@ -36,7 +44,8 @@ pub(crate) async fn sessions_of(
     let (account, _) = found.ok_or_else(|| {
         Problem::not_found("unknown_account", "there is no account with this username")
     })?;
-    let list = sessions_page(&app, account.id.0, account.called().as_deref(), &query).await?;
+    let page = chats(&app.talks, account.id.0, &query).await?;
+    let list = list_json(&app.talks, page, account.called().as_deref());
     tracing::warn!(admin = %admin.account, account = %account.id,
         "an administrator looked at somebody's list of sessions");
     Ok(Json(list))
@@ -55,16 +64,17 @@ pub(crate) async fn sessions_of(
     ))]
 pub(crate) async fn messages_of(
     Admin(admin): Admin,
-    State(app): State<AppState>,
+    State(door): State<TalkDoor>,
     Id(id): Id<ConversationId>,
-    Query(query): Query<LinesQuery>,
-) -> Result<Json<LineList>, Problem> {
-    let session = app.store.session(id).await?;
+    Query(query): Query<RoomLinesQuery>,
+) -> Result<Response, Problem> {
+    let session = door.talks.load(TalkRef::new(id, TalkForm::Chat)).await?;
     let session = session.ok_or_else(|| {
         Problem::not_found("unknown_session", format!("there is no session {id}"))
     })?;
-    let lines = lines_page(&app, &session, &query).await?;
-    tracing::warn!(admin = %admin.account, account = %session.owner, session = %id,
+    let owner = session.room.owner;
+    let lines = lines_json(&door, &session, owner, query.page()?).await?;
+    tracing::warn!(admin = %admin.account, account = %owner, session = %id,
         "an administrator looked at what was said in somebody's session");
-    Ok(Json(lines))
+    Ok(lines)
 }

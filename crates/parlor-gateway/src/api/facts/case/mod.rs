@@ -3,7 +3,6 @@
 mod json;
 
 use self::json::{Accusation, CaseShape};
-use super::in_talk::NarratedTalk;
 use crate::access::Viewer;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Path};
@@ -15,6 +14,7 @@ use parlor_engine::plot::PlayerCase;
 use parlor_model::plot::{CastCircle, Fact, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
 use parlor_model::{Character, MessageId, World};
+use parlor_talks::StoredTalk;
 use std::collections::HashMap;
 
 /// What you have found out
@@ -89,7 +89,9 @@ pub(crate) async fn accuse(
         .0
         .push(PlotMark::Accusation(accused.slug.clone()));
     line.account = Some(person.account.0);
-    talk.narrate(&app, line, &CastCircle::everybody()).await?;
+    app.talks
+        .narrate(&talk, line, &CastCircle::everybody())
+        .await?;
     shown(&app, &world, &case_of(&app, &world, &person).await?).await
 }
 
@@ -130,7 +132,7 @@ async fn talk_with(
     case: &PlayerCase,
     accused: &Character,
     person: &Person,
-) -> Result<NarratedTalk, Problem> {
+) -> Result<StoredTalk, Problem> {
     let hearings = case.learned().iter().flat_map(|fact| case.hearings(*fact));
     let mut theirs: Vec<_> = hearings
         .filter(|one| one.by.as_ref() == Some(&accused.slug))
@@ -138,9 +140,9 @@ async fn talk_with(
     theirs.sort_by_key(|one| one.at);
     theirs.dedup_by_key(|one| one.talk);
     for hearing in theirs.into_iter().rev() {
-        if let Some(talk) = NarratedTalk::load(app, hearing.talk).await?
+        if let Some(talk) = app.talks.load(hearing.talk.into()).await?
             && talk
-                .0
+                .room
                 .person(person.account.0)
                 .is_some_and(|member| member.standing == MemberStanding::Seated)
         {

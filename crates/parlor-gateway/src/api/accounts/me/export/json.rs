@@ -5,7 +5,8 @@ use crate::api::chat::characters;
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::companions::json::{Mood, Notification, Talk};
-use crate::api::rooms::json::ExportedRoom;
+use crate::api::talk::options::ExportedSession;
+use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -13,8 +14,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::card::Media;
 use parlor_model::companion::{Companion, Tie};
 use parlor_model::session::character_id;
-use parlor_model::text::without_invisible;
-use parlor_model::{AccountId, Session, SessionLine, Slug, SpeakerRole};
+use parlor_model::{AccountId, Slug};
 use parlor_ports::belongings::{Home, KeptAttempt};
 use parlor_ports::catalogue::OwnedCharacter;
 use parlor_ports::companions::{RunawayRecord, companion_id};
@@ -268,87 +268,4 @@ fn data_url(picture: &[u8]) -> String {
     let mut address = format!("data:{media};base64,");
     STANDARD.encode_string(picture, &mut address);
     address
-}
-
-/// A talk with a character.
-#[derive(Debug, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct ExportedSession {
-    /// Its id.
-    id: Uuid,
-    /// Slug of the world.
-    world: String,
-    /// Slug of the character.
-    character: String,
-    /// What the character calls the person.
-    username: String,
-    /// What it is about.
-    title: Option<String>,
-    /// Which of the character's greetings opens it.
-    greeting_number: usize,
-    /// The author's note; empty if there is none.
-    note: String,
-    /// It began without what the character knew from other talks.
-    blank: bool,
-    /// When it began.
-    created_at: DateTime<Utc>,
-    /// When something was last said, or it was opened or closed.
-    updated_at: DateTime<Utc>,
-    /// When it was closed.
-    ended_at: Option<DateTime<Utc>>,
-    /// All that was said.
-    lines: Vec<ExportedLine>,
-}
-
-/// A line of a talk.
-#[derive(Debug, Serialize, ToSchema)]
-#[serde(rename_all = "camelCase")]
-pub(crate) struct ExportedLine {
-    /// Its id.
-    id: Uuid,
-    /// 1..n over the talk.
-    order: u32,
-    /// `user` or `ai`.
-    #[schema(value_type = String, example = "user")]
-    role: SpeakerRole,
-    /// The words.
-    content: String,
-    /// Its versions, oldest first, if it was regenerated.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    versions: Option<Vec<String>>,
-    /// When it was said.
-    created_at: DateTime<Utc>,
-}
-
-impl ExportedSession {
-    /// The session without its lines, which are written afterwards.
-    pub(super) fn head(session: &Session) -> Self {
-        Self {
-            id: session.id.0,
-            world: session.world.to_string(),
-            character: session.address.to_string(),
-            username: session.username.clone(),
-            title: session.title.as_deref().map(without_invisible),
-            greeting_number: session.options.greeting,
-            note: session.options.note.clone(),
-            blank: session.options.is_blank,
-            created_at: session.created_at,
-            updated_at: session.updated_at,
-            ended_at: session.ended_at,
-            lines: Vec::new(),
-        }
-    }
-}
-
-impl From<SessionLine> for ExportedLine {
-    fn from(line: SessionLine) -> Self {
-        Self {
-            id: line.id.0,
-            order: line.order,
-            role: line.role,
-            content: line.text,
-            versions: Some(line.changes.versions).filter(|versions| !versions.is_empty()),
-            created_at: line.at,
-        }
-    }
 }

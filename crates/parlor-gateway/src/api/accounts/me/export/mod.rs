@@ -7,26 +7,25 @@ use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
 use crate::api::chat::notebook::EntryShape;
 use crate::api::companions::json::{Notification, Talk};
-use crate::api::rooms::json::{ExportedRoom, RoomLineShape, RoomShape};
+use crate::api::talk::options::ExportedSession;
+use crate::api::talk::shapes::ExportedRoom;
 use crate::person_usage::PersonDayUsage;
 use crate::state::AppState;
+use crate::ws::line::{ExportedLine, RoomLineShape};
 use axum::body::Body;
 use bytes::Bytes;
 use chrono::NaiveDate;
 use json::{
     ExportedAttempt, ExportedCharacter, ExportedCompanion, ExportedFriendship, ExportedHousehold,
-    ExportedLine, ExportedRunaway, ExportedSession,
+    ExportedRunaway,
 };
+use parlor_model::AccountId;
 use parlor_model::account::Account as OwnAccount;
-use parlor_model::room::Room;
-use parlor_model::{AccountId, Session};
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::room_store::RoomLineFilter;
-use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::Store;
-use parlor_ports::worlds::Worlds;
 use parlor_ports::{PortError, PortResult};
+use parlor_talks::{TalkForm, Talks};
 use serde::Serialize;
 use std::io;
 use std::sync::Arc;
@@ -46,14 +45,14 @@ const CHUNKS_MAX: usize = 4;
 /// The export as a response body. An error midway aborts the body, so a partial export never looks complete.
 pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body> {
     let store = app.store.clone();
-    let worlds = app.worlds.clone();
+    let talks = app.talks.clone();
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
     let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
     tokio::spawn(async move {
         let writer = ExportWriter {
             store,
-            worlds,
+            talks,
             chunks: chunks.clone(),
             text: String::new(),
             is_first: true,
@@ -83,7 +82,7 @@ impl From<PortError> for ExportError {
 
 struct ExportWriter {
     store: Arc<dyn Store>,
-    worlds: Worlds,
+    talks: Talks,
     chunks: mpsc::Sender<io::Result<Bytes>>,
     /// Output that has not been sent yet.
     text: String,
@@ -135,7 +134,7 @@ impl ExportWriter {
             let marks = store
                 .notebook_marks(&of.world, &of.character, &[owner.0])
                 .await?;
-            let mut shape = MemoryShape::of(&self.worlds, &of, &memory);
+            let mut shape = MemoryShape::of(&self.talks.worlds, &of, &memory);
             shape.entries = marks
                 .iter()
                 .filter_map(|(_, mark)| EntryShape::of_written(mark))
@@ -153,9 +152,9 @@ impl ExportWriter {
             self.item(&PersonDayUsage::of(usage, &username));
         }
         self.begin("rooms");
-        self.rooms(owner.0).await?;
+        self.talks(owner.0, TalkForm::Room).await?;
         self.begin("sessions");
-        self.sessions(owner.0).await?;
+        self.talks(owner.0, TalkForm::Chat).await?;
         self.text.push_str("]}");
         self.flush().await
     }
@@ -191,63 +190,32 @@ impl ExportWriter {
         self.flush_if_full().await
     }
 
-    /// Writes the person's rooms, including those in which they no longer have a seat.
-    async fn rooms(&mut self, account: Uuid) -> Result<(), ExportError> {
-        let seated = self.store.rooms_of(account, u32::MAX).await?;
-        let mut ids: Vec<_> = seated.into_iter().map(|room| room.id).collect();
-        let mut others = self.store.rooms_without_seat(account).await?;
-        others.retain(|id| !ids.contains(id));
-        ids.extend(others);
-        for id in ids {
-            if let Some(room) = self.store.room(id).await? {
-                self.room(&room, account).await?;
+    /// Writes the person's chats, or their rooms.
+    async fn talks(&mut self, account: Uuid, form: TalkForm) -> Result<(), ExportError> {
+        let mut export = self.talks.export(account, form).await?;
+        while let Some(talk) = export.next_talk().await? {
+            match &talk.chat {
+                Some(chat) => self.open_last_list(&ExportedSession::head(chat)),
+                None => self.open_last_list(&ExportedRoom::head(
+                    &talk.room,
+                    account,
+                    &self.talks.worlds,
+                )),
             }
-        }
-        Ok(())
-    }
 
-    /// Writes a room as the person knows it; nothing if it is somebody's branch that only names them.
-    async fn room(&mut self, room: &Room, account: Uuid) -> Result<(), ExportError> {
-        let Some(reader) = room.person(account) else {
-            return Ok(());
-        };
-        let is_member = reader.has_seat() || reader.had_seat;
-        if !is_member && !room.state.branched_from.is_empty() {
-            return Ok(());
-        }
-        let known = room.as_known_to(reader);
-        let mut shape = RoomShape::of(&known, account, &self.worlds);
-        if !reader.has_seat() {
-            shape = shape.for_former_member();
-        }
-        let mut head = Some(ExportedRoom {
-            room: shape,
-            lines: Vec::new(),
-        });
-        // Without a record of their seat, only a line can show that they were there.
-        if let Some(head) = head.take_if(|_| is_member) {
-            self.open_last_list(&head);
-        }
-        for gossip_about in [None, Some(account)] {
-            let mut filter = RoomLineFilter {
-                gossip_about,
-                ..RoomLineFilter::first(room.id, READ_AT_ONCE).in_pieces()
-            };
             loop {
-                let mut lines = self.store.room_lines(filter).await?;
-                let Some(last) = lines.last() else { break };
-                filter.after = last.order;
-                lines.retain(|line| gossip_about.is_some() || room.is_known_to(reader, line));
+                let lines = export.next_lines().await?;
+                if lines.is_empty() {
+                    break;
+                }
                 for line in lines {
-                    if let Some(head) = head.take() {
-                        self.open_last_list(&head);
+                    match form {
+                        TalkForm::Chat => self.item(&ExportedLine::of(&line.line)),
+                        TalkForm::Room => self.item(&RoomLineShape::of(line)),
                     }
-                    self.item(&RoomLineShape::from(known.named(line)));
                 }
                 self.flush_if_full().await?;
             }
-        }
-        if head.is_none() {
             self.close_last_list();
         }
         Ok(())
@@ -263,39 +231,6 @@ impl ExportWriter {
     fn close_last_list(&mut self) {
         self.text.push_str("]}");
         self.is_first = false;
-    }
-
-    async fn sessions(&mut self, owner: Uuid) -> Result<(), ExportError> {
-        let filter = SessionFilter { owner, with: None };
-        let mut after = None;
-        loop {
-            let page = self.store.sessions(&filter, after, READ_AT_ONCE).await?;
-            for session in &page.items {
-                self.open_last_list(&ExportedSession::head(session));
-                self.lines(session).await?;
-                self.close_last_list();
-            }
-            after = page.next;
-            if after.is_none() {
-                return Ok(());
-            }
-        }
-    }
-
-    async fn lines(&mut self, session: &Session) -> Result<(), ExportError> {
-        let store = self.store.clone();
-        let mut after = 0;
-        loop {
-            let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
-            let Some(last) = lines.last() else {
-                return Ok(());
-            };
-            after = last.order;
-            for line in lines {
-                self.item(&ExportedLine::from(line));
-            }
-            self.flush_if_full().await?;
-        }
     }
 
     /// Writes all pages of a list.

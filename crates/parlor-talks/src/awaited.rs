@@ -18,21 +18,22 @@ const LATER_MAX: u32 = 200;
 
 /// A line after which a character is to speak.
 pub(crate) struct AskedLine {
-    pub(super) line: RoomLine,
+    pub(crate) line: RoomLine,
     /// The id of the character's line, if it is no answer but goes on.
-    pub(super) next: Option<MessageId>,
+    pub(crate) next: Option<MessageId>,
 }
 
-pub(crate) struct AwaitedAnswer {
+/// A line, and what has been said to it so far.
+pub struct AwaitedAnswer {
     /// The line that is answered, or rewritten.
-    pub(super) line: NamedRoomLine,
+    pub line: NamedRoomLine,
     sign: AnswerSign,
     /// Oldest first.
-    pub(super) answers: Vec<NamedRoomLine>,
+    pub answers: Vec<NamedRoomLine>,
     /// The last reported state of the answer.
-    pub(super) state: Option<AnswerState>,
+    pub state: Option<AnswerState>,
     /// No further answer will come.
-    pub(super) is_over: bool,
+    pub is_over: bool,
 }
 
 /// What tells the answer from other lines.
@@ -50,8 +51,8 @@ enum AnswerSign {
 }
 
 impl AwaitedAnswer {
-    /// How long a request waits for an update before it calls [`Self::look`].
-    pub(super) const LOOK_EVERY: Duration = Duration::from_millis(500);
+    /// How long to wait for an update before the store is checked instead.
+    pub const LOOK_EVERY: Duration = Duration::from_millis(500);
 
     fn new(line: NamedRoomLine, sign: AnswerSign) -> Self {
         Self {
@@ -64,7 +65,7 @@ impl AwaitedAnswer {
     }
 
     /// Waits for the next revision of a character's line.
-    pub(super) fn change_of(line: NamedRoomLine) -> Self {
+    pub(crate) fn change_of(line: NamedRoomLine) -> Self {
         Self::new(line, AnswerSign::Revision)
     }
 
@@ -98,7 +99,7 @@ impl AwaitedAnswer {
         Ok(awaited)
     }
 
-    pub(super) async fn observe(&mut self, update: &TalkUpdate, store: &dyn Store) {
+    pub(crate) async fn observe(&mut self, update: &TalkUpdate, store: &dyn Store) {
         match update {
             _ if self.is_over => {}
             TalkUpdate::Lines(lines) => {
@@ -121,7 +122,7 @@ impl AwaitedAnswer {
     }
 
     /// Finds out what no update tells. While the store is away, the answer stays pending.
-    pub(super) async fn look(&mut self, store: &dyn Store) {
+    pub(crate) async fn look(&mut self, store: &dyn Store) {
         if !self.is_over
             && let Err(error) = self.follow_turns(store).await
         {

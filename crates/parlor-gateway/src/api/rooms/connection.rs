@@ -1,12 +1,10 @@
 //! `GET /ws/rooms/{id}`: the way into a room over a WebSocket.
 
-pub(super) mod frames;
-pub(super) mod seat;
-
-use self::frames::{RoomFrame, RoomFrames};
-use self::seat::{RoomEntry, RoomSeat};
-use crate::api::rooms::json::RoomMemberShape;
 use crate::api::talk::client::TalkClient;
+use crate::api::talk::door::TalkDoor;
+use crate::api::talk::requests::last_line;
+use crate::api::talk::room_frames::{RoomFrame, RoomFrames};
+use crate::api::talk::shapes::RoomMemberShape;
 use crate::api::talk::socket::TalkSocket;
 use crate::auth::Person;
 use crate::extract::{Path, Query};
@@ -15,17 +13,17 @@ use crate::state::AppState;
 use crate::ws::handshake;
 use crate::ws::socket::{CloseReason, close};
 use axum::Router;
-use axum::extract::State;
 use axum::extract::ws::rejection::WebSocketUpgradeRejection;
 use axum::extract::ws::{Utf8Bytes, WebSocket, WebSocketUpgrade};
+use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use parlor_model::ConversationId;
 use parlor_ports::chat::ChatError;
-use parlor_ports::rooms::{LastLine, RoomApi, RoomError};
+use parlor_ports::rooms::RoomError;
+use parlor_talks::{TalkError, TalkForm, TalkRef, TalkResult};
 use serde::Deserialize;
-use std::sync::Arc;
 
 const ROUTE: &str = "/ws/rooms/{id}";
 
@@ -60,10 +58,8 @@ async fn enter(
     let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
     let limits = app.limits;
     handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
-        match (person, id.parse(), app.rooms.clone()) {
-            (Ok(person), Ok(id), Some(rooms)) => {
-                serve(app, rooms, socket, person, (id, query)).await
-            }
+        match (person, id.parse()) {
+            (Ok(person), Ok(id)) => serve(app, socket, person, (id, query)).await,
             (person, ..) => {
                 let reason = person.err().unwrap_or(CloseReason::NO_ROOM);
                 Box::pin(close(socket, reason, limits.chat.send_time_max)).await
@@ -74,14 +70,13 @@ async fn enter(
 
 async fn serve(
     app: AppState,
-    rooms: Arc<dyn RoomApi>,
     socket: WebSocket,
     person: Person,
     (id, query): (ConversationId, RoomQuery),
 ) {
     let signed_in = app.auth.watch(&person);
     // What is boxed here takes no space in the task for as long as the connection is open.
-    let (client, first) = match Box::pin(join(&app, rooms, &person, id, &query)).await {
+    let (client, first) = match Box::pin(join(&app, &person, id, &query)).await {
         Ok(joined) => joined,
         Err(error) => {
             let send_time_max = app.limits.chat.send_time_max;
@@ -95,45 +90,38 @@ async fn serve(
 /// Connects somebody to the room's table. Returns their first frame too.
 async fn join(
     app: &AppState,
-    rooms: Arc<dyn RoomApi>,
     person: &Person,
     room: ConversationId,
     query: &RoomQuery,
-) -> Result<(TalkClient<RoomSeat>, Utf8Bytes), RoomError> {
-    let visitor = app.visitor(person).await?;
+) -> TalkResult<(TalkClient, Utf8Bytes)> {
+    let visitor = app.talks.visitor(person.account.0).await?;
     if let Some(invitation) = &query.invite {
-        rooms.accept(&visitor, invitation).await?;
+        app.talks.accept(&visitor, invitation).await?;
     }
-    let entry = RoomEntry {
-        visitor,
-        room,
-        after: query.after.as_deref().map(last_line),
-        pieces: matches!(query.stream.as_deref(), Some("1" | "true")),
-    };
-    let (seat, connection) = RoomSeat::take(app.clone(), rooms, entry).await?;
+
+    let after = query.after.as_deref().map(last_line);
+    let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
+    let talk = TalkRef::new(room, TalkForm::Room);
+    let (talk, subscription) = app.talks.subscribe(visitor, talk, after, pieces).await?;
+
     let first = RoomFrame::Connection {
         message: "Connected to room",
-        title: &connection.room.state.title,
-        you: connection.slot.seat,
-        members: RoomMemberShape::all(&connection.room),
+        title: &talk.state.title,
+        you: subscription.seat.slot().seat,
+        members: RoomMemberShape::all(&talk),
         username: person.username.as_str(),
         resumed: query.after.is_some(),
         timestamp: app.clock.now(),
     };
     let first = first.text(room);
-    let client = TalkClient::new(seat, connection, &RoomFrames);
+    let client = TalkClient::new(TalkDoor::from_ref(app), &talk, subscription, &RoomFrames);
     Ok((client.with_actions(query.actions.as_deref()), first))
 }
 
-/// Parses `after` as an id or an order. Anything else matches no line of the room.
-pub(super) fn last_line(after: &str) -> LastLine {
-    match after.parse() {
-        Ok(id) => LastLine::Id(id),
-        Err(_) => LastLine::Order(after.parse().unwrap_or(0)),
-    }
-}
-
-fn refusal(error: RoomError) -> CloseReason {
+fn refusal(error: TalkError) -> CloseReason {
+    let TalkError::Room(error) = error else {
+        return CloseReason::NO_ROOM;
+    };
     match error {
         RoomError::Full(_)
         | RoomError::TooManyRooms

@@ -1,9 +1,11 @@
 //! A room's frames in both directions: those of a chat, plus who they are from.
 
-use crate::api::rooms::json::{RoomLineShape, RoomMemberShape};
-use crate::api::talk::encoder::{ChatFrames, FrameSet};
-use crate::api::talk::seat::ClientRequest;
+use super::door::TalkDoor;
+use super::encoder::{ChatFrames, FrameSet};
+use super::shapes::RoomMemberShape;
+use crate::ws::CloseReason;
 use crate::ws::client_frame::{self, FrameMistake, line_in, mistake, object};
+use crate::ws::line::RoomLineShape;
 use axum::extract::ws::Utf8Bytes;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{NamedRoomLine, SeatNumber};
@@ -11,6 +13,7 @@ use parlor_model::{ConversationId, MessageId, SpeakerRole};
 use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::SeatRequest;
 use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
@@ -18,7 +21,7 @@ use uuid::Uuid;
 /// What the server sends besides the `status`, `help` and `error` of a chat.
 #[derive(Debug, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
-pub(super) enum RoomFrame<'a> {
+pub(crate) enum RoomFrame<'a> {
     Connection {
         message: &'static str,
         title: &'a str,
@@ -49,7 +52,7 @@ pub(super) enum RoomFrame<'a> {
 
 impl RoomFrame<'_> {
     /// Serializes the frame with this room's id.
-    pub(super) fn text(&self, session_id: ConversationId) -> Utf8Bytes {
+    pub(crate) fn text(&self, session_id: ConversationId) -> Utf8Bytes {
         #[derive(Serialize)]
         struct InRoom<'a> {
             #[serde(flatten)]
@@ -67,8 +70,16 @@ impl RoomFrame<'_> {
 pub(crate) struct RoomFrames;
 
 impl FrameSet for RoomFrames {
+    fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake> {
+        read(frame, door.text_bytes_max, &*door.talks.ids)
+    }
+
+    fn gone(&self) -> CloseReason {
+        CloseReason::ROOM_GONE
+    }
+
     fn line(&self, talk: ConversationId, named: &NamedRoomLine) -> Utf8Bytes {
-        let shape = named.clone().into();
+        let shape = RoomLineShape::of(named.clone());
         let frame = match named.line.role {
             SpeakerRole::User => RoomFrame::Echo(shape),
             SpeakerRole::Ai => RoomFrame::AiResponse(shape),
@@ -78,7 +89,9 @@ impl FrameSet for RoomFrames {
 
     fn notice(&self, talk: ConversationId, update: &TalkUpdate) -> Option<Utf8Bytes> {
         let frame = match update {
-            TalkUpdate::Changed(named) => RoomFrame::Changed(NamedRoomLine::clone(named).into()),
+            TalkUpdate::Changed(named) => {
+                RoomFrame::Changed(RoomLineShape::of(NamedRoomLine::clone(named)))
+            }
             TalkUpdate::Typing(seat, from) => RoomFrame::Typing { from, seat: *seat },
             TalkUpdate::Piece(piece) => RoomFrame::Delta {
                 from: &piece.from,
@@ -97,18 +110,18 @@ impl FrameSet for RoomFrames {
 }
 
 /// Parses a frame. `new_id` provides the id for a line without one.
-pub(super) fn read(
+fn read(
     text: &str,
     bytes_max: usize,
     new_id: impl Fn() -> Uuid,
-) -> Result<ClientRequest, FrameMistake> {
+) -> Result<SeatRequest, FrameMistake> {
     let mut sent = object(text)?;
     let kind = sent.remove("type");
     let who = sent.get("who").filter(|who| !who.is_null());
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
             let line = line_in(&mut sent, bytes_max)?;
-            let line = ClientRequest::of(line, new_id);
+            let line = line.into_request(new_id);
             return said(line, sent.get("to"), sent.get("whisper"));
         }
         Some("leave") => RoomCommand::SetPresent(who.map(member).transpose()?, false),
@@ -116,31 +129,31 @@ pub(super) fn read(
         Some("stop" | "regenerate" | "continue" | "choose" | "edit" | "delete" | "branch") => {
             let command =
                 client_frame::command(kind.as_ref().and_then(Value::as_str), sent, bytes_max);
-            return command.map(ClientRequest::Command);
+            return command.map(SeatRequest::Command);
         }
         Some(_) => {
             let known = "'type' is message, leave, return, stop, regenerate, continue, choose, edit, delete or branch";
             return Err(mistake("unknown_type", known));
         }
     };
-    Ok(ClientRequest::Seating(command))
+    Ok(SeatRequest::Seating(command))
 }
 
 /// Adds to what somebody has typed whom it is for. A blank line names the character who is to go on.
 pub(crate) fn said(
-    mut typed: ClientRequest,
+    mut typed: SeatRequest,
     to: Option<&Value>,
     whisper: Option<&Value>,
-) -> Result<ClientRequest, FrameMistake> {
+) -> Result<SeatRequest, FrameMistake> {
     let whisper = whisper.filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
     // `true` whispers to the members in `to`.
     let mut members = members(whisper.filter(|to| !to.is_boolean()).or(to))?;
     match &mut typed {
-        ClientRequest::Line(line) => {
+        SeatRequest::Line(line) => {
             line.to = members;
             line.whisper = whisper.is_some();
         }
-        ClientRequest::Command(TalkCommand::GoOn { to, .. })
+        SeatRequest::Command(TalkCommand::GoOn { to, .. })
             if whisper.is_none() && members.len() <= 1 =>
         {
             *to = members.pop();
@@ -183,7 +196,7 @@ mod tests {
             99,
             Uuid::nil,
         ) {
-            Ok(ClientRequest::Line(line)) => Ok((line.whisper, line.to.join("+"))),
+            Ok(SeatRequest::Line(line)) => Ok((line.whisper, line.to.join("+"))),
             Ok(other) => panic!("{other:?}"),
             Err(mistake) => Err(mistake.0),
         };

@@ -1,14 +1,16 @@
 //! A whole server inside another program.
 
+use super::own_dialect::{DialectRequest, OwnDialect};
+use super::people::LibraryParts;
+use super::{ParlorError, ParlorTalks};
 use crate::config::Config;
 use crate::ids::random_id;
-use crate::own_dialect::{DialectRequest, OwnDialect};
 use crate::process::lifecycle::Lifecycle;
 use crate::process::server::Server;
 use crate::process::wiring::{self, ProcessKind};
 use crate::process::workers::Starts;
 use crate::worlds::cast_list;
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use futures::FutureExt;
 use parlor_dialect::registry::{self, BuiltDialects};
 use parlor_model::{Sampling, Slug};
@@ -17,6 +19,7 @@ use parlor_ports::completion::{
 };
 use parlor_ports::worlds::Worlds;
 use parlor_workers::CompletionService;
+use std::fmt;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -90,10 +93,24 @@ impl ParlorBuilder {
         let roles = server
             .prepare_all_roles(address, None, Starts::None)
             .await?;
-        server.start_all_roles(listener, &roles, None)?;
+        let library = Arc::new(LibraryParts {
+            talks: server.start_all_roles(listener, &roles, None)?,
+            auth: server.auth()?,
+            clock: server.parts.clock.clone(),
+            text_bytes_max: config.settings.limits.message_bytes,
+            shutdown: server.shutdown(),
+        });
+
+        // The program's handles are weak, so that they can't keep the server from stopping.
+        let talks = ParlorTalks(Arc::downgrade(&library));
+        server
+            .lifecycle
+            .helper(async move { library.shutdown.cancelled().await });
+
         let runner = server.parts.runner.clone();
         Ok(Parlor {
             address,
+            talks,
             worlds: runner.worlds().clone(),
             completion: CompletionService::new(runner, config.settings.llm_concurrency_max),
             stop_on_drop,
@@ -105,10 +122,20 @@ impl ParlorBuilder {
 /// A running server. Dropping it stops it, without waiting.
 pub struct Parlor {
     address: SocketAddr,
+    talks: ParlorTalks,
     worlds: Worlds,
     completion: CompletionService,
     stop_on_drop: DropGuard,
     running: JoinHandle<anyhow::Result<()>>,
+}
+
+impl fmt::Debug for Parlor {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Parlor")
+            .field("address", &self.address)
+            .field("worlds", &self.worlds.names())
+            .finish_non_exhaustive()
+    }
 }
 
 impl Parlor {
@@ -127,24 +154,31 @@ impl Parlor {
         self.address
     }
 
+    /// Chats and rooms that are stored and remembered.
+    pub fn talks(&self) -> ParlorTalks {
+        self.talks.clone()
+    }
+
     /// Says one line to a character, named by slug or name, and returns the answer. Neither is stored or remembered:
-    /// chats that last are in the HTTP API.
+    /// for that, use [`Self::talks`].
     ///
     /// # Errors
-    /// If there is no such world or character, or the dialect fails.
+    /// If the dialect fails, or if there is no such world or character, in which case it holds a [`ParlorError`].
     pub async fn say(&self, world: &str, character: &str, line: &str) -> anyhow::Result<String> {
         let found = Slug::new(world)
             .ok()
             .and_then(|name| self.worlds.get(&name));
-        let world = found.with_context(|| {
-            format!("no world '{world}' is running: give the name under [world] in its file")
+        let world = found.ok_or_else(|| {
+            ParlorError::UnknownWorld(format!(
+                "no world '{world}' is running: give the name under [world] in its file"
+            ))
         })?;
-        let character = world.find(character).with_context(|| {
+        let character = world.find(character).ok_or_else(|| {
             let cast = cast_list(&world);
-            format!(
+            ParlorError::UnknownCharacter(format!(
                 "there is no character '{character}' in '{}'; its cast: {cast}",
                 world.name
-            )
+            ))
         })?;
         let request = CompletionRequest {
             id: random_id(),
@@ -180,6 +214,7 @@ impl Parlor {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use anyhow::Context;
 
     async fn echo(request: DialectRequest) -> anyhow::Result<String> {
         let heard = request.heard().context("nothing was said")?;

@@ -1,23 +1,19 @@
 //! Chooses the characters for a new room: the ones a person picks, or those talking where the person joins in.
 
-use crate::access::Viewer;
-use crate::api::talk::options::TalkWish;
-use crate::problem::{Problem, excerpt};
-use crate::state::AppState;
+use crate::error::{excerpt, unknown_character};
+use crate::{CastView, TalkError, TalkResult, Talks};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::rooms::Rooms;
 use parlor_model::room::{RoomCharacter, TalkSetup};
+use parlor_model::world::Access;
 use parlor_model::{
-    AccountId, Character, Companion, Conversation, ConversationId, Message, MessageKind, MoveState,
-    Name, Place, World,
+    AccountId, Character, Companion, Conversation, Message, MessageKind, MoveState, Name, Place,
+    World,
 };
-use parlor_ports::chat::ChatError;
 use parlor_ports::rooms::{JoinedTalk, NewRoom, RoomError};
 use parlor_ports::store::MessageCursor;
-use serde::Deserialize;
 use std::collections::HashSet;
 use std::sync::Arc;
-use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// How many of a conversation's latest lines are copied into the room of somebody who joins in.
@@ -27,69 +23,51 @@ const CROWD_MAX: u32 = 200;
 
 type NamedCharacter = (RoomCharacter, Name);
 
-/// Who the room is with: `characters`, or those in a `conversation` or at a `place`.
-#[derive(Debug, Deserialize, ToSchema)]
-#[schema(example = json!({"characters": ["ines-okafor", "bruno-tallow"], "title": "Kitchen table"}))]
-pub(crate) struct RoomRequest {
-    /// Slugs, ids or names; in a world of companions your own come first.
-    characters: Option<Vec<String>>,
-    /// Join those who talk in this conversation.
-    conversation: Option<Uuid>,
-    /// Join those who are at the place of this slug.
-    place: Option<String>,
-    /// Slug of the world, if several could be meant.
-    world: Option<String>,
-    /// The title shown in lists. Defaults to the names of the characters.
-    #[schema(max_length = 80)]
-    title: Option<String>,
-    /// The `number` of one of the `greetings` of the first character. Defaults to 0.
-    greeting: Option<usize>,
-    /// An author's note, which a language model is given with every line.
-    #[schema(max_length = 2000)]
-    note: Option<String>,
-    /// True: begin without what the characters know from other talks. Nothing is erased.
-    blank: Option<bool>,
+/// Who a new room is with.
+pub enum RoomCast {
+    /// Slugs, ids or names. In a world of companions, the person's own come first.
+    Characters(Vec<String>),
+    /// Those who talk in this conversation. The caller has checked that the person may see it.
+    Conversation(Box<Conversation>),
+    /// Those who are at the place with this slug.
+    Place(String),
 }
 
 /// Finds the characters that a person may share a room with.
-pub(super) struct RoomPlanner<'a> {
-    pub(super) app: &'a AppState,
-    pub(super) viewer: Viewer,
-    pub(super) account: AccountId,
+pub(crate) struct RoomPlanner<'a> {
+    talks: &'a Talks,
+    viewer: CastView,
+    account: AccountId,
 }
 
-impl RoomPlanner<'_> {
-    pub(super) async fn plan(&self, request: RoomRequest) -> Result<NewRoom, Problem> {
-        let worlds = self.worlds(request.world.as_deref())?;
-        let mut room = match (request.characters, request.conversation, request.place) {
-            (Some(wanted), None, None) if !wanted.is_empty() => {
-                self.with_characters(&worlds, &wanted).await?
-            }
-            (None, Some(id), None) => self.at_conversation(ConversationId(id)).await?,
-            (None, None, Some(place)) => self.at_place(&worlds, &place).await?,
-            _ => {
-                let detail = "give exactly one of 'characters' (with at least one), 'conversation' and 'place'";
-                return Err(Problem::refused("invalid_room", detail).with("field", "characters"));
-            }
+impl<'a> RoomPlanner<'a> {
+    pub(crate) fn new(talks: &'a Talks, account: Uuid) -> Self {
+        let viewer = CastView {
+            account: Some(account),
+            ..CastView::default()
         };
-        let wish = TalkWish {
-            title: request.title,
-            greeting: request.greeting,
-            note: request.note,
-            share_story: None,
-        };
-        let setup = wish.setup(self.greeter(&room).as_deref(), request.blank)?;
-        room.setup = TalkSetup {
-            title: setup.title.or(room.setup.title),
-            ..setup
-        };
-        Ok(room)
+        let account = AccountId(account);
+        Self {
+            talks,
+            viewer,
+            account,
+        }
+    }
+
+    pub(crate) async fn plan(&self, world: Option<&str>, cast: RoomCast) -> TalkResult<NewRoom> {
+        let worlds = self.worlds(world)?;
+        match cast {
+            RoomCast::Characters(wanted) if wanted.is_empty() => Err(TalkError::NoCast),
+            RoomCast::Characters(wanted) => self.with_characters(&worlds, &wanted).await,
+            RoomCast::Conversation(conversation) => self.at_conversation(*conversation).await,
+            RoomCast::Place(place) => self.at_place(&worlds, &place).await,
+        }
     }
 
     /// Who [`parlor_model::room::Room::greeter`] will be.
-    fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
+    pub(crate) fn greeter(&self, room: &NewRoom) -> Option<Arc<Character>> {
         let (first, _) = room.characters.first().filter(|_| room.joined.is_none())?;
-        self.app
+        self.talks
             .worlds
             .get(&room.world)?
             .character(&first.slug)
@@ -97,13 +75,13 @@ impl RoomPlanner<'_> {
     }
 
     /// The world with this name, or all worlds that have rooms.
-    fn worlds(&self, name: Option<&str>) -> Result<Vec<Arc<World>>, Problem> {
+    fn worlds(&self, name: Option<&str>) -> TalkResult<Vec<Arc<World>>> {
         if let Some(name) = name {
-            let world = self.app.world(name)?;
+            let world = self.talks.world(name)?;
             rooms_of(&world)?;
             return Ok(vec![world]);
         }
-        let all = self.app.worlds.all();
+        let all = self.talks.worlds.all();
         let mut worlds = all.to_vec();
         worlds.retain(|world| rooms_of(world).is_ok());
         match all.first() {
@@ -117,7 +95,7 @@ impl RoomPlanner<'_> {
         &self,
         worlds: &[Arc<World>],
         wanted: &[String],
-    ) -> Result<NewRoom, Problem> {
+    ) -> TalkResult<NewRoom> {
         let mut found_max = 0;
         for world in worlds {
             let mut characters = self.characters(world, wanted).await?;
@@ -133,15 +111,15 @@ impl RoomPlanner<'_> {
             }
             found_max = found_max.max(characters.len());
         }
-        Err(ChatError::UnknownCharacter(excerpt(&wanted[found_max])).into())
+        Err(unknown_character(&wanted[found_max]))
     }
 
     /// Resolves the wanted characters, stopping at the first that isn't found.
-    pub(super) async fn characters(
+    pub(crate) async fn characters(
         &self,
         world: &World,
         wanted: &[String],
-    ) -> Result<Vec<NamedCharacter>, Problem> {
+    ) -> TalkResult<Vec<NamedCharacter>> {
         if let Some(companions) = self.companions(world).await? {
             let find = |text: &String| {
                 let all = || companions.iter();
@@ -162,36 +140,40 @@ impl RoomPlanner<'_> {
             found.map(of_cast).collect::<Vec<_>>()
         };
         let found = find(world);
-        let options = &self.app.options;
-        let Some(chat) = options.chat.as_ref().filter(|_| found.len() < wanted.len()) else {
+        let Some(chat) = self
+            .talks
+            .chats
+            .as_ref()
+            .filter(|_| found.len() < wanted.len())
+        else {
             return Ok(found);
         };
         // Another process may have just created them.
         chat.look_for_newcomers().await;
-        let refreshed = options.worlds.get(&world.name);
+        let refreshed = self.talks.worlds.get(&world.name);
         Ok(refreshed.map_or(found, |world| find(&world)))
     }
 
     /// The person's companions; `None` in a world without companions.
-    async fn companions(&self, world: &World) -> Result<Option<Vec<Companion>>, Problem> {
+    async fn companions(&self, world: &World) -> TalkResult<Option<Vec<Companion>>> {
         if matches!(CompanionRules::of(world), Ok(None)) {
             return Ok(None);
         }
-        let store = &self.app.store;
+        let store = &self.talks.store;
         let household = store.household(&world.name, self.account).await?;
         let companions = household.map(|household| household.companions);
         Ok(Some(companions.unwrap_or_default()))
     }
 
-    async fn at_conversation(&self, id: ConversationId) -> Result<NewRoom, Problem> {
-        let store = &self.app.store;
-        let conversation = self.app.conversation(&self.viewer, id).await?;
-        let world = self.app.world(conversation.world.as_str())?;
+    async fn at_conversation(&self, conversation: Conversation) -> TalkResult<NewRoom> {
+        let store = &self.talks.store;
+        let world = self.talks.world(conversation.world.as_str())?;
         let rooms = rooms_of(&world)?;
         let (mut characters, companions) = self.participants(&world, &conversation).await?;
         characters.truncate(rooms.characters_max);
         let after = MessageCursor::Order(conversation.lines().saturating_sub(JOINED_LINES));
-        let messages = store.messages(id, after, 2 * JOINED_LINES).await?.items;
+        let messages = store.messages(conversation.id, after, 2 * JOINED_LINES);
+        let messages = messages.await?.items;
         let line = |message: Message| {
             let mut names = characters.iter().map(|(_, name)| name);
             let speaker = names.position(|name| *name == message.from)?;
@@ -212,14 +194,14 @@ impl RoomPlanner<'_> {
         &self,
         world: &World,
         conversation: &Conversation,
-    ) -> Result<(Vec<NamedCharacter>, Vec<NamedCharacter>), Problem> {
+    ) -> TalkResult<(Vec<NamedCharacter>, Vec<NamedCharacter>)> {
         let Some(companions) = self.companions(world).await? else {
             let names = conversation.participants.iter();
             let cast = names.filter_map(|name| world.named(name));
             let visible = cast.filter(|me| self.viewer.may_see(me));
             return Ok((visible.map(of_cast).collect(), Vec::new()));
         };
-        let store = &self.app.store;
+        let store = &self.talks.store;
         let talk = store.talk(self.account, conversation.id).await?;
         let took_part = |one: &&Companion| {
             talk.iter()
@@ -233,10 +215,13 @@ impl RoomPlanner<'_> {
         ))
     }
 
-    async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> Result<NewRoom, Problem> {
+    async fn at_place(&self, worlds: &[Arc<World>], slug: &str) -> TalkResult<NewRoom> {
         let (world, place) = find_place(worlds, slug)?;
-        self.app.enter(&self.viewer, world.name.as_str())?;
-        let store = &self.app.store;
+        if world.access != Access::Open {
+            return Err(TalkError::ClosedWorld(world.name.clone()));
+        }
+
+        let store = &self.talks.store;
         let crowds = store.crowds(&world.name, CROWD_MAX).await?;
         let people = crowds
             .iter()
@@ -261,26 +246,17 @@ impl RoomPlanner<'_> {
     }
 }
 
-fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> Result<(&'a World, &'a Place), Problem> {
+fn find_place<'a>(worlds: &'a [Arc<World>], slug: &str) -> TalkResult<(&'a World, &'a Place)> {
     let mut places = worlds
         .iter()
         .flat_map(|world| world.places.iter().map(move |place| (&**world, &**place)));
     let found = places.find(|(_, place)| place.slug.as_str() == slug);
-    found.ok_or_else(|| {
-        let detail = format!("no world with rooms has a place '{}'", excerpt(slug));
-        Problem::not_found("unknown_place", detail)
-    })
+    found.ok_or_else(|| TalkError::UnknownPlace(excerpt(slug)))
 }
 
-fn joined(
-    world: &World,
-    characters: Vec<NamedCharacter>,
-    talk: JoinedTalk,
-) -> Result<NewRoom, Problem> {
+fn joined(world: &World, characters: Vec<NamedCharacter>, talk: JoinedTalk) -> TalkResult<NewRoom> {
     if characters.is_empty() {
-        let detail =
-            "nobody is there now: join in somewhere else, or make a room with 'characters'";
-        return Err(Problem::conflict("nobody_there", detail));
+        return Err(TalkError::NobodyThere);
     }
     Ok(NewRoom {
         world: world.name.clone(),

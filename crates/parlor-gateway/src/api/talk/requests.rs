@@ -1,0 +1,115 @@
+//! The bodies and queries of the shared handlers.
+
+use crate::api::limit;
+use crate::problem::Problem;
+use crate::ws::client_frame::checked;
+use parlor_model::LineEdit;
+use parlor_ports::rooms::LastLine;
+use parlor_talks::LinePage;
+use serde::Deserialize;
+use serde_json::Value;
+use utoipa::{IntoParams, ToSchema};
+use uuid::Uuid;
+
+/// What somebody says in a room.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"content": "Is the sky clear tonight?"}))]
+pub(crate) struct SaidRoomLine {
+    /// The words. If they are blank, a character goes on.
+    pub(crate) content: String,
+    /// An id of your own. A line that is sent again with the same id is stored only once.
+    pub(crate) id: Option<Uuid>,
+    /// The names of the only actions that the answer may take. Default: all that the character has.
+    pub(crate) actions: Option<Vec<String>>,
+    /// Who is addressed: a name, slug or seat, or a list of them. Without it, the words decide.
+    pub(crate) to: Option<Value>,
+    /// Who alone hears it, in the form of `to`; or true for those in `to`.
+    pub(crate) whisper: Option<Value>,
+    /// True: server-sent events, as with `Accept: text/event-stream`.
+    pub(crate) stream: Option<bool>,
+}
+
+/// A change to a line: give exactly one of the two fields.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"content": "Is the sky clear tomorrow?"}))]
+pub(crate) struct LineChange {
+    /// The new text.
+    content: Option<String>,
+    /// The version to choose, counted from 0.
+    version: Option<usize>,
+}
+
+impl LineChange {
+    pub(crate) fn edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
+        match (self.content, self.version) {
+            (Some(content), None) => Ok(LineEdit::Replace(checked(content, text_bytes_max)?)),
+            (None, Some(version)) => Ok(LineEdit::Choose(version)),
+            _ => Err(Problem::refused(
+                "invalid_content",
+                "give either 'content' or 'version'",
+            )),
+        }
+    }
+}
+
+/// How to deliver the answer.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"stream": false}))]
+// Generated clients know it by this name.
+#[schema(as = AnswerWish)]
+pub(crate) struct AnswerOptions {
+    /// True: server-sent events, as with `Accept: text/event-stream`.
+    pub(crate) stream: Option<bool>,
+}
+
+/// A character to add to a room.
+#[derive(Debug, Clone, Deserialize, ToSchema)]
+#[schema(example = json!({"character": "wren-delacroix"}))]
+pub(crate) struct RoomNewcomer {
+    /// Slug, id or name of a character of the room's world.
+    pub(crate) character: String,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct RoomLinesQuery {
+    /// The earliest with a greater order than this.
+    after: Option<u32>,
+    /// The latest with a smaller order than this.
+    before: Option<u32>,
+    /// Maximum number of items.
+    #[param(minimum = 1, maximum = 200, default = 50)]
+    limit: Option<u32>,
+}
+
+impl RoomLinesQuery {
+    pub(crate) fn page(&self) -> Result<LinePage, Problem> {
+        Ok(LinePage {
+            after: self.after,
+            before: self.before,
+            limit: limit(self.limit)?,
+        })
+    }
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct AfterLine {
+    /// Id of the last line that you have: those after it come first. The `Last-Event-ID` header works too.
+    pub(crate) after: Option<Uuid>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct AfterRoomLine {
+    /// Id or order of the last line that you have: those after it come first. The `Last-Event-ID` header works too.
+    pub(crate) after: Option<String>,
+}
+
+/// Parses `after` as an id or an order. Anything else matches no line of the room.
+pub(crate) fn last_line(after: &str) -> LastLine {
+    match after.parse() {
+        Ok(id) => LastLine::Id(id),
+        Err(_) => LastLine::Order(after.parse().unwrap_or(0)),
+    }
+}

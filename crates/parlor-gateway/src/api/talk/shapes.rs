@@ -1,0 +1,271 @@
+//! Chats and rooms as JSON, as their members see them.
+
+use super::options::TalkOptionsShape;
+use crate::ws::line::RoomLineShape;
+use chrono::{DateTime, Utc};
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{Room, RoomMember};
+use parlor_model::session::character_id;
+use parlor_model::text::without_invisible;
+use parlor_model::{ConversationStatus, Session, SpeakerRole};
+use parlor_ports::worlds::Worlds;
+use serde::Serialize;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// A talk with a character.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+pub(crate) struct SessionShape {
+    /// Its id; pass it as `?session=` to resume it.
+    pub(crate) id: Uuid,
+    /// Slug of the world.
+    world: String,
+    /// Id of the character.
+    pub(crate) character_id: Uuid,
+    /// Slug of the character.
+    character_slug: String,
+    /// Name of the character; null if they were deleted, or the person may no longer see them.
+    #[schema(required = true)]
+    character: Option<String>,
+    /// What it is about; null before anything was said.
+    #[schema(required = true)]
+    pub(crate) title: Option<String>,
+    /// ACTIVE while somebody is connected, else CLOSED.
+    #[schema(value_type = String, example = "CLOSED")]
+    status: ConversationStatus,
+    /// Lines said.
+    pub(crate) lines: u32,
+    created_at: DateTime<Utc>,
+    /// When something was last said, or it was opened or closed.
+    updated_at: DateTime<Utc>,
+    /// When it was closed; null while it is active.
+    #[schema(required = true)]
+    ended_at: Option<DateTime<Utc>>,
+    #[serde(flatten)]
+    options: TalkOptionsShape,
+    /// What was said last; only in lists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) last: Option<LastWords>,
+}
+
+impl SessionShape {
+    /// `person` is the name by which its owner is greeted.
+    pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
+        let world = worlds.get(&session.world);
+        let me = world.as_ref().and_then(|world| {
+            let me = world.character(&session.character)?;
+            me.is_for(Some(session.owner)).then_some(me)
+        });
+        let greeted = [person.unwrap_or(NAMELESS).into()];
+        let greeting = me.and_then(|me| me.greeting(session.options.greeting, &greeted));
+        Self {
+            id: session.id.0,
+            character_id: character_id(&session.world, &session.character),
+            world: session.world.to_string(),
+            character_slug: me.map_or(&session.address, |me| me.address()).to_string(),
+            character: me.map(|me| me.name.to_string()),
+            title: session.title.as_deref().map(without_invisible),
+            status: session.status,
+            lines: session.lines,
+            created_at: session.created_at,
+            updated_at: session.updated_at,
+            ended_at: session.ended_at,
+            options: TalkOptionsShape::new(session.options, greeting),
+            last: None,
+        }
+    }
+
+    /// The name that the session's owner sees for lines with this role.
+    pub(crate) fn speaker(&self, role: SpeakerRole) -> &str {
+        match role {
+            SpeakerRole::User => "You",
+            SpeakerRole::Ai => self.character.as_deref().unwrap_or(&self.character_slug),
+        }
+    }
+}
+
+/// One page of a person's sessions.
+#[derive(Debug, Default, Clone, PartialEq, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct SessionList {
+    /// Newest first.
+    pub(crate) items: Vec<SessionShape>,
+    /// Pass it as `cursor` to get the next page; null on the last page.
+    #[schema(required = true)]
+    pub(crate) next_cursor: Option<String>,
+}
+
+/// A room.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomShape {
+    /// Its id.
+    id: Uuid,
+    /// Slug of the world.
+    world: String,
+    /// The title shown in lists.
+    title: String,
+    /// Name of the place at which its owner joined in.
+    #[schema(required = true)]
+    place: Option<String>,
+    /// Its owner joined in where characters talked, so what people say there may be passed on.
+    joined_in: bool,
+    /// You made it.
+    is_owner: bool,
+    /// Your seat.
+    you: u32,
+    /// There is an invitation that gives a seat.
+    has_invitation: bool,
+    /// Everybody who has a seat.
+    members: Vec<RoomMemberShape>,
+    /// When it was made.
+    created_at: DateTime<Utc>,
+    /// When something was last said in it.
+    updated_at: DateTime<Utc>,
+    #[serde(flatten)]
+    options: TalkOptionsShape,
+    /// The code of a new invitation. It is shown only this once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    invite: Option<String>,
+    /// The path of the page that accepts that invitation.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    link: Option<String>,
+    /// What you heard last; only for the first 50 rooms of the list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) last: Option<LastWords>,
+}
+
+impl RoomShape {
+    pub(crate) fn of(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
+        let world = worlds.get(&room.world);
+        Self {
+            id: room.id.0,
+            world: room.world.to_string(),
+            title: room.state.title.clone(),
+            place: room.state.place.clone(),
+            joined_in: room.state.joined_in,
+            is_owner: room.owner == account,
+            you: room.person(account).map_or(0, |member| member.seat),
+            has_invitation: room.invitation().is_some(),
+            members: RoomMemberShape::all(room),
+            created_at: room.created_at,
+            updated_at: room.updated_at,
+            options: TalkOptionsShape::of_room(room, account, world.as_deref()),
+            invite: None,
+            link: None,
+            last: None,
+        }
+    }
+
+    pub(crate) fn with_invitation(self, code: String) -> Self {
+        Self {
+            link: Some(format!("/invite/{code}")),
+            invite: Some(code),
+            ..self
+        }
+    }
+
+    /// The view for a former member, without anything that has happened since they left.
+    pub(crate) fn for_former_member(self) -> Self {
+        Self {
+            members: Vec::new(),
+            has_invitation: false,
+            options: TalkOptionsShape::default(),
+            updated_at: self.created_at,
+            ..self
+        }
+    }
+}
+
+/// A person or a character with a seat.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomMemberShape {
+    /// Tells members apart.
+    seat: u32,
+    /// Nobody else in the room has it.
+    name: String,
+    /// `user` or `ai`.
+    #[schema(value_type = String)]
+    role: SpeakerRole,
+    /// Slug of the character; null for a person.
+    #[schema(required = true)]
+    character: Option<String>,
+    /// Id of the companion, if it is its owner's own copy of the character.
+    #[schema(required = true)]
+    companion: Option<Uuid>,
+    /// They hear what is said at the table.
+    present: bool,
+}
+
+impl RoomMemberShape {
+    pub(crate) fn all(room: &Room) -> Vec<Self> {
+        let shape = |member: &RoomMember| Self {
+            seat: member.seat,
+            name: member.name.to_string(),
+            role: if member.is_person() {
+                SpeakerRole::User
+            } else {
+                SpeakerRole::Ai
+            },
+            character: member.character.as_ref().map(|me| me.slug.to_string()),
+            companion: member.character.as_ref().and_then(|me| me.companion),
+            present: member.is_present(),
+        };
+        room.seated().map(shape).collect()
+    }
+}
+
+/// Somebody's rooms.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomList {
+    /// Most recently active first.
+    pub(crate) items: Vec<RoomShape>,
+}
+
+/// A room with all that a person heard in it.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ExportedRoom {
+    /// The room.
+    pub(crate) room: RoomShape,
+    /// What they said or heard, and then what was passed on of their lines; each oldest first.
+    pub(crate) lines: Vec<RoomLineShape>,
+}
+
+impl ExportedRoom {
+    /// The room without its lines, which are written afterwards.
+    pub(crate) fn head(room: &Room, account: Uuid, worlds: &Worlds) -> Self {
+        let shape = RoomShape::of(room, account, worlds);
+        Self {
+            room: match room.seat_of(account) {
+                Some(_) => shape,
+                None => shape.for_former_member(),
+            },
+            lines: Vec::new(),
+        }
+    }
+}
+
+/// The last line that somebody heard in a talk.
+#[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+pub(crate) struct LastWords {
+    /// `user` or `ai`.
+    #[schema(value_type = String, example = "ai")]
+    role: SpeakerRole,
+    /// Who said it.
+    from: String,
+    /// Its first 200 characters.
+    content: String,
+}
+
+impl LastWords {
+    pub(crate) fn of(role: SpeakerRole, from: &str, text: &str) -> Self {
+        Self {
+            role,
+            from: from.to_owned(),
+            content: parlor_model::text::shorten(text, 200),
+        }
+    }
+}

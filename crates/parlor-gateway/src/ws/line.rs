@@ -1,0 +1,272 @@
+//! A line of a talk as JSON. This is the only place where that is written, for responses, frames and exports.
+//!
+//! Chats and rooms were released with slightly different shapes. `line_shape!` has the fields that all shapes share, so
+//! a field that is added there appears everywhere. It is a macro, and not a flattened struct, so that each shape stays a
+//! plain object in the OpenAPI document.
+
+use crate::ws::action::ActionShape;
+use chrono::{DateTime, SecondsFormat, Utc};
+use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{ConversationId, Name, SpeakerRole};
+use parlor_ports::worlds::Worlds;
+use serde::Serialize;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// Declares a struct with the shared fields and these further ones, and a constructor `new(line, further values..)`.
+macro_rules! line_shape {
+    (
+        $(#[$($meta:tt)*])*
+        struct $name:ident { $($(#[$($field_meta:tt)*])* $field:ident: [$($kind:tt)+],)* }
+    ) => {
+        #[derive(Debug, Clone, PartialEq, Serialize, ToSchema)]
+        $(#[$($meta)*])*
+        pub(crate) struct $name {
+            /// Its id.
+            id: Uuid,
+            /// Its position in the talk, from 1. In a room, the lines that you did not hear count too.
+            order: u32,
+            /// `user` or `ai`.
+            #[schema(value_type = String, example = "ai")]
+            role: SpeakerRole,
+            /// The words.
+            content: String,
+            $($(#[$($field_meta)*])* $field: $($kind)+,)*
+            /// How often it was changed; omitted if it never was.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            revision: Option<u32>,
+            /// True if it was deleted, and only its position remains.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            deleted: Option<bool>,
+            /// Its versions, oldest first, if it was regenerated.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            versions: Option<Vec<String>>,
+            /// Which of them `content` is, from 0.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            chosen: Option<usize>,
+            /// True if nobody said it: it is something that happened in the talk.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            #[schema(required = false)]
+            narration: bool,
+            /// What the character does with it.
+            #[serde(skip_serializing_if = "Vec::is_empty")]
+            #[schema(required = false)]
+            actions: Vec<ActionShape>,
+            /// Ids of the actions that were withdrawn when it was regenerated.
+            #[serde(skip_serializing_if = "Vec::is_empty")]
+            #[schema(required = false)]
+            withdrawn: Vec<Uuid>,
+        }
+
+        impl $name {
+            fn new(line: &RoomLine, ($($field,)*): ($($($kind)+,)*)) -> Self {
+                let changes = &line.changes;
+                let has_versions = !changes.versions.is_empty();
+                Self {
+                    id: line.id.0,
+                    order: line.order,
+                    role: line.role,
+                    content: line.text.clone(),
+                    $($field,)*
+                    revision: (!changes.is_none()).then_some(changes.revision),
+                    deleted: changes.deleted.then_some(true),
+                    versions: has_versions.then(|| changes.versions.clone()),
+                    chosen: has_versions.then_some(changes.chosen),
+                    narration: changes.plot.is_narration(),
+                    actions: ActionShape::standing(&changes.plot),
+                    withdrawn: ActionShape::withdrawn(&changes.plot),
+                }
+            }
+        }
+    };
+}
+
+line_shape! {
+    /// One line of a session.
+    struct LineShape {
+        /// True if a fallback dialect wrote it instead of the character's own.
+        fallback: [bool],
+        /// When it was said.
+        timestamp: [DateTime<Utc>],
+        /// Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        help: [Option<String>],
+    }
+}
+
+line_shape! {
+    /// A line of a room.
+    struct RoomLineShape {
+        /// Who said it.
+        #[schema(value_type = String)]
+        from: [Name],
+        /// Their seat.
+        #[schema(value_type = u32)]
+        seat: [SeatNumber],
+        /// Who is addressed.
+        #[schema(value_type = Vec<String>)]
+        to: [Vec<Name>],
+        /// Only they heard it.
+        whisper: [bool],
+        /// Everybody who said or heard it.
+        #[schema(value_type = Vec<String>)]
+        heard_by: [Vec<Name>],
+        /// True if a fallback dialect wrote it instead of the character's own.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        fallback: [bool],
+        /// When it was said.
+        timestamp: [DateTime<Utc>],
+        /// Where to get help; shown with a line of yours that speaks of a danger, or with its answer if a model has
+        /// noticed one. Frames have it apart.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        help: [Option<String>],
+        /// For gossip: the line that it passes on.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        passes_on: [Option<Uuid>],
+        /// In the list of gossip: the line of yours that it goes back to.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        origin: [Option<Uuid>],
+    }
+}
+
+line_shape! {
+    /// A line of a talk.
+    #[serde(rename_all = "camelCase")]
+    struct ExportedLine {
+        /// True if a fallback dialect wrote it instead of the character's own.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        #[schema(required = false)]
+        fallback: [bool],
+        /// When it was said.
+        created_at: [DateTime<Utc>],
+    }
+}
+
+line_shape! {
+    /// A line in a frame of a chat.
+    struct LineFrame {
+        session_id: [Uuid],
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        fallback: [bool],
+        timestamp: [String],
+    }
+}
+
+/// A line, with the crisis help that its reader is shown with it.
+#[derive(Clone)]
+pub(crate) struct ShownLine {
+    pub(crate) named: NamedRoomLine,
+    pub(crate) help: Option<String>,
+}
+
+impl From<NamedRoomLine> for ShownLine {
+    fn from(named: NamedRoomLine) -> Self {
+        Self { named, help: None }
+    }
+}
+
+/// Attaches to each line the crisis help that this account was shown with it.
+pub(crate) fn with_help<Lines: IntoIterator<Item = NamedRoomLine>>(
+    worlds: &Worlds,
+    talk: &Room,
+    reader: Uuid,
+    lines: Lines,
+) -> impl Iterator<Item = ShownLine> + use<Lines> {
+    let world = worlds.get(&talk.world);
+    let crisis = world.and_then(|world| world.crisis.clone());
+    let seat = talk.seat_of(reader);
+    lines.into_iter().map(move |named| {
+        let help = seat.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
+        let help = help.map(|help| help.text);
+        ShownLine { named, help }
+    })
+}
+
+impl From<ShownLine> for LineShape {
+    fn from(ShownLine { named, help }: ShownLine) -> Self {
+        let line = &named.line;
+        Self::new(line, (line.fallback, line.at, help))
+    }
+}
+
+impl From<ShownLine> for RoomLineShape {
+    fn from(ShownLine { named, help }: ShownLine) -> Self {
+        let NamedRoomLine {
+            line,
+            from,
+            to,
+            audience,
+        } = named;
+        let passes_on = line.passes_on.map(|id| id.0);
+        let own = (
+            from,
+            line.seat,
+            to,
+            line.whisper,
+            audience,
+            line.fallback,
+            line.at,
+            help,
+            passes_on,
+            None,
+        );
+        Self::new(&line, own)
+    }
+}
+
+impl RoomLineShape {
+    pub(crate) fn of(named: NamedRoomLine) -> Self {
+        ShownLine::from(named).into()
+    }
+
+    pub(crate) fn with_origin(self, origin: Option<Uuid>) -> Self {
+        Self { origin, ..self }
+    }
+}
+
+impl ExportedLine {
+    pub(crate) fn of(line: &RoomLine) -> Self {
+        Self::new(line, (line.fallback, line.at))
+    }
+}
+
+impl LineFrame {
+    pub(crate) fn of(talk: ConversationId, line: &RoomLine) -> Self {
+        let mut frame = Self::new(line, (talk.0, line.fallback, frame_time(line.at)));
+
+        // A frame has either all four of these fields or none.
+        let changes = &line.changes;
+        if frame.revision.is_some() || frame.versions.is_some() {
+            frame.revision = Some(changes.revision);
+            frame.deleted = Some(changes.deleted);
+            frame.versions.get_or_insert_default();
+            frame.chosen = Some(changes.chosen);
+        }
+        frame
+    }
+}
+
+/// A time as the frames of a chat have it.
+pub(crate) fn frame_time(time: DateTime<Utc>) -> String {
+    time.to_rfc3339_opts(SecondsFormat::Micros, true)
+}
+
+/// Lines of a session.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct LineList {
+    /// Oldest first.
+    pub(crate) items: Vec<LineShape>,
+    /// Pass it as `after` to get the next page; null on the last page.
+    #[schema(required = true)]
+    pub(crate) next_after: Option<u32>,
+}
+
+/// Lines of a room.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct RoomLineList {
+    /// Oldest first.
+    pub(crate) items: Vec<RoomLineShape>,
+}

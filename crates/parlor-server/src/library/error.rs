@@ -1,0 +1,105 @@
+//! The library's errors.
+
+use parlor_ports::PortError;
+use parlor_ports::chat::ChatError;
+use parlor_ports::rooms::RoomError;
+use parlor_talks::TalkError;
+use std::time::Duration;
+
+/// Why a call has failed. Match on the variant; the text is for people, names the remedy, and may change.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum ParlorError {
+    #[error("{0}")]
+    UnknownWorld(String),
+    /// There is no such character, or the person may not talk with them.
+    #[error("{0}")]
+    UnknownCharacter(String),
+    /// There is no such talk, or the person has no seat in it.
+    #[error("{0}")]
+    UnknownTalk(String),
+    #[error("{0}")]
+    UnknownLine(String),
+    /// A name fits no member of the room, or several.
+    #[error("{0}")]
+    UnknownMember(String),
+    #[error("{0}")]
+    UnknownInvitation(String),
+    /// The person may not do this, for example because they don't own the room.
+    #[error("{0}")]
+    NotAllowed(String),
+    /// An argument is wrong, or the call makes no sense for this talk or line.
+    #[error("{0}")]
+    Invalid(String),
+    /// A limit on seats, rooms, subscriptions or facts has been reached.
+    #[error("{0}")]
+    LimitReached(String),
+    /// The person has said more than the setting `limits.lines_per_minute` allows.
+    #[error("too many lines: try again in {} s", .retry_after.as_secs().max(1))]
+    TooFast { retry_after: Duration },
+    /// The store or the bus is unavailable. The call may have taken effect.
+    #[error("{0}")]
+    Unavailable(String),
+    #[error("this Parlor has stopped: start another one")]
+    Stopped,
+    /// Any other failure, which repeating the call won't fix.
+    #[error("{0}")]
+    Failed(String),
+}
+
+/// These conversions are functions, so that the types of Parlor's other crates stay out of the public API.
+impl ParlorError {
+    pub(super) fn of(error: impl Into<TalkError>) -> Self {
+        let error = error.into();
+        let text = error.to_string();
+        match error {
+            TalkError::UnknownWorld { .. } => Self::UnknownWorld(text),
+            TalkError::UnknownTalk(_) => Self::UnknownTalk(text),
+            TalkError::ClosedWorld(_) => Self::NotAllowed(text),
+            TalkError::TooManyFacts => Self::LimitReached(text),
+            TalkError::NoCast => Self::Invalid("name at least one character".to_owned()),
+            TalkError::UnknownPlace(_)
+            | TalkError::NobodyThere
+            | TalkError::InvalidOption(_)
+            | TalkError::InvalidLine
+            | TalkError::LineTooLong { .. }
+            | TalkError::InvalidFact
+            | TalkError::UnknownWitness(_)
+            | TalkError::NoWitness(_) => Self::Invalid(text),
+            TalkError::NoChatsHere | TalkError::NoRoomsHere => Self::Failed(text),
+            TalkError::Room(error) => Self::of_room(error, text),
+        }
+    }
+
+    fn of_room(error: RoomError, text: String) -> Self {
+        match error {
+            RoomError::UnknownRoom => Self::UnknownTalk(text),
+            RoomError::UnknownInvitation => Self::UnknownInvitation(text),
+            RoomError::UnknownMember(_) | RoomError::AmbiguousMember { .. } => {
+                Self::UnknownMember(text)
+            }
+            RoomError::NoRooms(_) => Self::Invalid(text),
+            RoomError::NotOwner | RoomError::NotTheirLine => Self::NotAllowed(text),
+            RoomError::Full(_) | RoomError::TooManyRooms => Self::LimitReached(text),
+            RoomError::Chat(error) => Self::of_chat(error, text),
+        }
+    }
+
+    fn of_chat(error: ChatError, text: String) -> Self {
+        match error {
+            ChatError::UnknownCharacter(_) | ChatError::CharacterLeft => {
+                Self::UnknownCharacter(text)
+            }
+            ChatError::UnknownSession(_) => Self::UnknownTalk(text),
+            ChatError::UnknownLine(_) => Self::UnknownLine(text),
+            ChatError::Impossible(_) | ChatError::NothingSaid => Self::Invalid(text),
+            ChatError::NoAccount | ChatError::GuestLinesSpent | ChatError::AccountRequired => {
+                Self::NotAllowed(text)
+            }
+            ChatError::Full(_) => Self::LimitReached(text),
+            ChatError::TooFast(retry_after) => Self::TooFast { retry_after },
+            ChatError::Port(error) if PortError::is_retryable(&error) => Self::Unavailable(text),
+            ChatError::Port(_) => Self::Failed(text),
+        }
+    }
+}

@@ -1,0 +1,126 @@
+//! A talk's events as a stream.
+
+use super::lines::{SeatView, TalkLine};
+use futures::Stream;
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::{SubscriptionEvent, TalkSubscription};
+use std::pin::Pin;
+use std::task::{Context, Poll};
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+
+/// How many events may wait for the program before the talk's own queue begins to fill.
+const QUEUED_MAX: usize = 1_024;
+
+/// Something that happens in a talk.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub enum TalkEvent {
+    /// A new line that the person has said or heard. Lines come in their order, each once.
+    Line(TalkLine),
+    /// An earlier line was edited, regenerated or deleted, and is now this.
+    Changed(TalkLine),
+    /// A character has begun to write.
+    Typing { from: String },
+    /// A piece of the line that a character is writing. The whole line follows, and may differ from its pieces.
+    Piece { from: String, text: String },
+    /// Somebody has come or gone. These are the names of those at the table.
+    Presence(Vec<String>),
+    /// The last event if the talk was deleted, the person has lost their seat, or a chat has become a room. In the last
+    /// case, ask for the events again.
+    Gone,
+    /// The last event if the program has read too slowly. Ask for the events again, after the last line that you have.
+    FellBehind,
+}
+
+/// The events of a talk, for one person. They are at a room's table for as long as this exists. The stream ends when
+/// Parlor stops.
+#[derive(Debug)]
+pub struct TalkEvents(mpsc::Receiver<TalkEvent>);
+
+impl TalkEvents {
+    /// Waits for the next event; `None` after the last. Cancel-safe.
+    pub async fn next(&mut self) -> Option<TalkEvent> {
+        self.0.recv().await
+    }
+
+    /// Forwards a subscription on a task of its own, which leaves the talk at the end. The program therefore holds
+    /// nothing that could keep Parlor from stopping.
+    pub(super) fn spawn(
+        mut subscription: TalkSubscription,
+        reader: SeatView,
+        shutdown: CancellationToken,
+    ) -> Self {
+        let (sender, receiver) = mpsc::channel(QUEUED_MAX);
+        tokio::spawn(async move {
+            tokio::select! {
+                () = shutdown.cancelled() => {}
+                () = sender.closed() => {}
+                _ = forward(&mut subscription, &reader, &sender) => {}
+            }
+            subscription.seat.leave().await;
+        });
+        Self(receiver)
+    }
+}
+
+impl Stream for TalkEvents {
+    type Item = TalkEvent;
+
+    fn poll_next(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<TalkEvent>> {
+        self.0.poll_recv(context)
+    }
+}
+
+async fn forward(
+    subscription: &mut TalkSubscription,
+    reader: &SeatView,
+    to: &mpsc::Sender<TalkEvent>,
+) -> Result<(), mpsc::error::SendError<TalkEvent>> {
+    loop {
+        let Ok(missed) = subscription.missed().await else {
+            return to.send(TalkEvent::FellBehind).await;
+        };
+        if missed.is_empty() {
+            break;
+        }
+        for line in &missed {
+            to.send(TalkEvent::Line(reader.show(line))).await?;
+        }
+    }
+
+    loop {
+        match subscription.next().await {
+            SubscriptionEvent::Update(TalkUpdate::Gone) => return to.send(TalkEvent::Gone).await,
+            SubscriptionEvent::FellBehind => return to.send(TalkEvent::FellBehind).await,
+            SubscriptionEvent::ConfirmDue => subscription.confirm().await,
+            SubscriptionEvent::Update(update) => {
+                for event in events_of(&update, reader) {
+                    to.send(event).await?;
+                }
+            }
+        }
+    }
+}
+
+fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
+    match update {
+        TalkUpdate::Lines(lines) => {
+            let lines = lines.iter().map(|line| reader.show(line));
+            lines.map(TalkEvent::Line).collect()
+        }
+        TalkUpdate::Changed(line) => vec![TalkEvent::Changed(reader.show(line))],
+        TalkUpdate::Typing(_, from) => vec![TalkEvent::Typing {
+            from: from.to_string(),
+        }],
+        TalkUpdate::Piece(piece) => vec![TalkEvent::Piece {
+            from: piece.from.to_string(),
+            text: piece.text.clone(),
+        }],
+        TalkUpdate::Presence(room) => {
+            let names = room.present().map(|member| member.name.to_string());
+            vec![TalkEvent::Presence(names.collect())]
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,102 @@
+//! A talk's lines, as the library shows them.
+
+use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{CrisisHelp, Name};
+use parlor_ports::chat::Visitor;
+use parlor_ports::worlds::Worlds;
+use std::sync::Arc;
+use std::time::SystemTime;
+use uuid::Uuid;
+
+/// A line that was said in a talk, or something that happened in it.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct TalkLine {
+    pub id: Uuid,
+    /// Its position in the talk, from 1. In a room, the lines that the person did not hear count too.
+    pub order: u32,
+    /// The speaker's name.
+    pub from: String,
+    /// Empty if the line was deleted.
+    pub text: String,
+    pub at: SystemTime,
+    pub is_by_character: bool,
+    /// True if nobody said it: see [`TalkHandle::narrate`](super::TalkHandle::narrate).
+    pub is_narration: bool,
+    pub is_whisper: bool,
+    pub is_deleted: bool,
+    /// True if a fallback wrote it, because the character's own dialect or model had failed.
+    pub is_fallback: bool,
+    /// What the character does with it.
+    pub actions: Vec<CharacterAction>,
+    /// Where to get help, if the person has spoken of a danger such as suicide. Show it to them with this line.
+    pub help: Option<String>,
+}
+
+/// One of the world's actions that a character takes. Parlor carries out nothing.
+#[derive(Debug, Clone, PartialEq)]
+#[non_exhaustive]
+pub struct CharacterAction {
+    /// The same however the line reaches you, so carry out each id once.
+    pub id: Uuid,
+    /// Slug of the character.
+    pub character: String,
+    pub name: String,
+    /// They fit the action's parameters.
+    pub arguments: serde_json::Value,
+}
+
+/// Converts lines for the person in one seat.
+pub(super) struct SeatView {
+    seat: SeatNumber,
+    /// A chat's lines don't have their person's name.
+    name_in_chat: Option<Name>,
+    crisis: Option<Arc<CrisisHelp>>,
+}
+
+impl SeatView {
+    pub(super) fn new(worlds: &Worlds, talk: &Room, reader: &Visitor) -> Self {
+        let name = reader.name.as_deref().filter(|_| talk.is_chat());
+        Self {
+            seat: talk.seat_of(reader.account).unwrap_or_default(),
+            name_in_chat: name.map(Name::from),
+            crisis: worlds
+                .get(&talk.world)
+                .and_then(|world| world.crisis.clone()),
+        }
+    }
+
+    pub(super) fn show(&self, named: &NamedRoomLine) -> TalkLine {
+        let line = &named.line;
+        let own_name = self
+            .name_in_chat
+            .as_ref()
+            .filter(|_| line.seat == self.seat);
+        let help = ShownHelp::with_line(self.crisis.as_deref(), self.seat, line);
+
+        let standing = line.changes.plot.actions();
+        let standing = standing.filter(|action| action.withdrawn_in.is_none());
+        let actions = standing.map(|action| CharacterAction {
+            id: action.id.0,
+            character: action.character.to_string(),
+            name: action.name.clone(),
+            arguments: action.arguments.clone(),
+        });
+
+        TalkLine {
+            id: line.id.0,
+            order: line.order,
+            from: own_name.unwrap_or(&named.from).to_string(),
+            text: line.text.clone(),
+            at: line.at.into(),
+            is_by_character: line.is_by_character(),
+            is_narration: line.is_narration(),
+            is_whisper: line.whisper,
+            is_deleted: line.changes.deleted,
+            is_fallback: line.fallback,
+            actions: actions.collect(),
+            help: help.map(|help| help.text),
+        }
+    }
+}

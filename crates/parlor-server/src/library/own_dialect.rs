@@ -1,0 +1,130 @@
+//! A function of the embedding program, as a dialect.
+
+use async_trait::async_trait;
+use futures::future::BoxFuture;
+use parlor_model::prompt::PromptFactKind;
+use parlor_model::{Character, Prompt};
+use parlor_ports::dialect::{Dialect, Utterance};
+use parlor_ports::{PortError, PortResult};
+use std::collections::HashSet;
+use uuid::Uuid;
+
+/// What a dialect knows when it is asked for a line. To test your dialect, build one with [`Self::new`], and set the
+/// fields that it reads.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct DialectRequest {
+    /// The name of the character who speaks.
+    pub speaker: String,
+    pub persona: String,
+    pub topic: Option<String>,
+    /// The latest lines that the character heard or said, oldest first: who spoke, and what.
+    pub lines: Vec<(String, String)>,
+    /// The name of the world.
+    pub world: String,
+    /// The id of the chat, room or conversation.
+    pub talk: Option<Uuid>,
+    /// The author's note of the talk; empty if there is none.
+    pub note: String,
+    /// What the character knows, most important first. A secret that the listeners have yet to earn is not among them.
+    pub facts: Vec<DialectFact>,
+    /// What the character remembers from earlier lines and talks, with what fits the latest line first.
+    pub memories: Vec<String>,
+}
+
+/// Something that a character knows.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DialectFact {
+    pub text: String,
+    /// True if the character must not tell it.
+    pub is_secret: bool,
+}
+
+impl DialectFact {
+    /// A fact that is no secret.
+    pub fn new(text: impl Into<String>) -> Self {
+        Self {
+            text: text.into(),
+            is_secret: false,
+        }
+    }
+}
+
+impl DialectRequest {
+    /// A request to this speaker, with nothing else in it.
+    pub fn new(speaker: impl Into<String>) -> Self {
+        Self {
+            speaker: speaker.into(),
+            ..Self::default()
+        }
+    }
+
+    /// Adds a line to the end of [`Self::lines`].
+    #[must_use]
+    pub fn with_line(mut self, from: impl Into<String>, text: impl Into<String>) -> Self {
+        self.lines.push((from.into(), text.into()));
+        self
+    }
+
+    fn of(prompt: &Prompt) -> Self {
+        let lines = prompt.memory.iter();
+        let facts = prompt.plot.iter().flat_map(|plot| &plot.facts);
+        let facts = facts.map(|fact| DialectFact {
+            text: fact.text.clone(),
+            is_secret: fact.kind == PromptFactKind::Kept,
+        });
+
+        let mut seen = HashSet::new();
+        let memories = prompt.chat.iter().flat_map(|chat| {
+            let memories = &chat.memories;
+            (memories.relevant.iter())
+                .chain(&memories.standing)
+                .chain(&memories.whole)
+        });
+        let memories = memories.filter(|line| seen.insert(line.key));
+
+        Self {
+            speaker: prompt.speaker.name.to_string(),
+            persona: prompt.speaker.persona.clone(),
+            topic: prompt.topic.clone(),
+            lines: lines
+                .map(|line| (line.from.to_string(), line.text.clone()))
+                .collect(),
+            world: prompt.setting.world.clone(),
+            talk: prompt.conversation.map(|id| id.0),
+            note: prompt.chat.iter().map(|chat| &*chat.authors_note).collect(),
+            facts: facts.collect(),
+            memories: memories.map(|line| line.text.clone()).collect(),
+        }
+    }
+
+    /// The latest line of somebody else; `None` if the character speaks first.
+    pub fn heard(&self) -> Option<&str> {
+        let (_, text) = self.lines.iter().rfind(|(from, _)| *from != self.speaker)?;
+        Some(text)
+    }
+}
+
+pub(crate) struct OwnDialect<F>(pub(crate) F);
+
+#[async_trait]
+impl<F> Dialect for OwnDialect<F>
+where
+    F: Fn(DialectRequest) -> BoxFuture<'static, anyhow::Result<String>> + Send + Sync,
+{
+    async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
+        let request = DialectRequest::of(prompt);
+        let failed = |error| PortError::terminal("the program's own dialect", format!("{error:#}"));
+        (self.0)(request).await.map(Utterance::new).map_err(failed)
+    }
+
+    fn needs_memories(&self, _: &Character, _: &str) -> bool {
+        true
+    }
+
+    /// Nobody knows what the function waits for.
+    fn is_slow(&self) -> bool {
+        true
+    }
+}

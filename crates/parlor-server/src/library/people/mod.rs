@@ -1,0 +1,290 @@
+//! The way into talks: people, their chats and rooms, and facts.
+
+mod talk;
+
+pub use talk::TalkHandle;
+
+use super::ParlorError;
+use parlor_gateway::auth::Auth;
+use parlor_model::account::{NAME_RULE, is_person_name};
+use parlor_model::plot::PostedFact;
+use parlor_model::room::TalkChange;
+use parlor_model::talk_options::TalkChoices;
+use parlor_model::{Character, Clock, ConversationId, FactId, World};
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::NotebookQuery;
+use parlor_ports::retention::UsedThing;
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_talks::{CastView, ChatPartner, RoomCast, Talks};
+use std::fmt;
+use std::sync::{Arc, Weak};
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// What the library's handles need of a running server.
+pub(super) struct LibraryParts {
+    pub(super) talks: Talks,
+    pub(super) auth: Auth,
+    pub(super) clock: Arc<dyn Clock>,
+    pub(super) text_bytes_max: usize,
+    pub(super) shutdown: CancellationToken,
+}
+
+impl LibraryParts {
+    /// Records a use, so that retention keeps what the program still uses.
+    pub(super) fn record_use(&self, account: Uuid, thing: UsedThing) {
+        self.auth.record_use(account, thing);
+    }
+}
+
+/// Stored chats and rooms, with the same rules as in the HTTP API. Cheap to clone. Once Parlor has stopped, every call
+/// fails with [`ParlorError::Stopped`].
+#[derive(Debug, Clone)]
+pub struct ParlorTalks(pub(super) Weak<LibraryParts>);
+
+impl ParlorTalks {
+    pub(super) fn parts(&self) -> Result<Arc<LibraryParts>, ParlorError> {
+        let parts = self.0.upgrade();
+        let running = parts.filter(|parts| !parts.shutdown.is_cancelled());
+        running.ok_or(ParlorError::Stopped)
+    }
+
+    /// The person whom your program knows as `user`. Their account is created on first use, and is the one that
+    /// `POST /api/tokens` signs in for the same `user`. Characters call them `name`, and never learn `user`.
+    pub async fn person(&self, user: &str, name: &str) -> Result<ParlorPerson, ParlorError> {
+        if !is_person_name(name.trim()) {
+            return Err(ParlorError::Invalid(NAME_RULE.to_owned()));
+        }
+        let parts = self.parts()?;
+        let account = parts.auth.backend_account(user, Some(name)).await;
+        let account = account.map_err(|problem| {
+            let text = problem.detail().to_owned();
+            if problem.status().is_client_error() {
+                ParlorError::Invalid(text)
+            } else {
+                ParlorError::Unavailable(text)
+            }
+        })?;
+
+        Ok(ParlorPerson {
+            talks: self.clone(),
+            account: account.id.0,
+        })
+    }
+
+    /// Makes something happen in a world, and returns the fact's id. `known_by` names the characters, groups or places
+    /// that witness it; if it is empty, everybody does.
+    pub async fn post_fact(
+        &self,
+        world: &str,
+        text: &str,
+        known_by: &[&str],
+    ) -> Result<Uuid, ParlorError> {
+        let parts = self.parts()?;
+        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let fact = new_fact(&parts, CastView::default(), &world, text, known_by).await?;
+        let posted = parts.talks.post_fact(&world, &fact).await;
+        posted.map(|()| fact.id.0).map_err(ParlorError::of)
+    }
+
+    /// Withdraws a posted fact, so that characters no longer know it. Returns false if it was never posted.
+    pub async fn withdraw_fact(&self, world: &str, fact: Uuid) -> Result<bool, ParlorError> {
+        let parts = self.parts()?;
+        let world = parts.talks.world(world).map_err(ParlorError::of)?;
+        let withdrawn = parts.talks.withdraw_fact(&world, FactId(fact)).await;
+        withdrawn.map_err(ParlorError::of)
+    }
+}
+
+pub(super) async fn new_fact(
+    parts: &LibraryParts,
+    view: CastView,
+    world: &World,
+    text: &str,
+    known_by: &[&str],
+) -> Result<PostedFact, ParlorError> {
+    let names: Vec<_> = known_by.iter().map(|name| (*name).to_owned()).collect();
+    let names = Some(&names[..]).filter(|names| !names.is_empty());
+    let known_by = parts.talks.witnesses(view, world, names).await;
+    Ok(PostedFact {
+        id: FactId((parts.talks.ids)()),
+        text: Talks::fact_text(text).map_err(ParlorError::of)?,
+        known_by: known_by.map_err(ParlorError::of)?,
+        secret: false,
+        at: parts.clock.now(),
+    })
+}
+
+/// The choices for a talk that begins. The default has none.
+#[derive(Debug, Clone, Default)]
+#[must_use]
+pub struct NewTalk(TalkChoices);
+
+impl NewTalk {
+    /// The title in lists. Without one, a chat is named after its first line, and a room after its characters.
+    pub fn title(mut self, title: impl Into<String>) -> Self {
+        self.changeable().title = Some(title.into());
+        self
+    }
+
+    /// An author's note, which a language model or your own dialect is given with every line.
+    pub fn note(mut self, note: impl Into<String>) -> Self {
+        self.changeable().note = Some(note.into());
+        self
+    }
+
+    /// Begins without what the characters know from other talks. Nothing is erased.
+    pub fn blank(mut self) -> Self {
+        self.0.is_blank = true;
+        self
+    }
+
+    fn changeable(&mut self) -> &mut TalkChange {
+        &mut self.0.changeable
+    }
+}
+
+/// Acts for one person. Cheap to clone.
+#[derive(Clone)]
+pub struct ParlorPerson {
+    pub(super) talks: ParlorTalks,
+    pub(super) account: Uuid,
+}
+
+impl fmt::Debug for ParlorPerson {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("ParlorPerson").field(&self.account).finish()
+    }
+}
+
+impl ParlorPerson {
+    /// The id of their account, as the HTTP API and webhooks have it.
+    pub fn id(&self) -> Uuid {
+        self.account
+    }
+
+    /// The running server, and this person as they are now.
+    pub(super) async fn visitor(&self) -> Result<(Arc<LibraryParts>, Visitor), ParlorError> {
+        let parts = self.talks.parts()?;
+        let visitor = parts.talks.visitor(self.account).await;
+        Ok((parts, visitor.map_err(ParlorError::of)?))
+    }
+
+    fn handle(&self, id: ConversationId) -> TalkHandle {
+        let person = self.clone();
+        TalkHandle { person, id }
+    }
+
+    /// Begins a chat with a character, who is named by slug or name.
+    pub async fn begin_chat(
+        &self,
+        world: &str,
+        character: &str,
+        choices: NewTalk,
+    ) -> Result<TalkHandle, ParlorError> {
+        let (parts, visitor) = self.visitor().await?;
+        let (world, character) = find_character(&parts, &visitor, world, character)?;
+        let partner = ChatPartner { world, character };
+
+        let begun = parts.talks.begin_chat(visitor, partner, choices.0).await;
+        Ok(self.handle(begun.map_err(ParlorError::of)?.id))
+    }
+
+    /// Creates a room with these characters, who are named by slug or name.
+    pub async fn begin_room(
+        &self,
+        world: &str,
+        characters: &[&str],
+        choices: NewTalk,
+    ) -> Result<TalkHandle, ParlorError> {
+        let (parts, visitor) = self.visitor().await?;
+        let cast = RoomCast::Characters(characters.iter().map(|name| (*name).to_owned()).collect());
+        let begun = parts
+            .talks
+            .begin_room(&visitor, Some(world), cast, choices.0);
+        let (room, _) = begun.await.map_err(ParlorError::of)?;
+        Ok(self.handle(room.id))
+    }
+
+    /// Takes the seat that a code from [`TalkHandle::invite`] gives. They know nothing of what was said before.
+    pub async fn accept(&self, invitation: &str) -> Result<TalkHandle, ParlorError> {
+        let (parts, visitor) = self.visitor().await?;
+        let room = parts.talks.accept(&visitor, invitation).await;
+        Ok(self.handle(room.map_err(ParlorError::of)?.id))
+    }
+
+    /// One of their talks, by its [id](TalkHandle::id).
+    pub async fn talk(&self, id: Uuid) -> Result<TalkHandle, ParlorError> {
+        let id = ConversationId(id);
+        let found = self
+            .talks
+            .parts()?
+            .talks
+            .find(self.account, id.into())
+            .await;
+        found.map(|_| self.handle(id)).map_err(ParlorError::of)
+    }
+
+    /// Their latest 10,000 chats and as many rooms, most recently active first.
+    pub async fn talks(&self) -> Result<Vec<TalkHandle>, ParlorError> {
+        let parts = self.talks.parts()?;
+        let listed = parts.talks.list(self.account, ROOMS_LISTED_MAX).await;
+        let (talks, _) = listed.map_err(ParlorError::of)?;
+        Ok(talks.iter().map(|talk| self.handle(talk.room.id)).collect())
+    }
+
+    /// What a character remembers of this person that fits these words, best first. With no words, it is what the
+    /// person has told about themselves.
+    pub async fn memories(
+        &self,
+        world: &str,
+        character: &str,
+        words: &str,
+    ) -> Result<Vec<String>, ParlorError> {
+        let (parts, visitor) = self.visitor().await?;
+        let (world, character) = find_character(&parts, &visitor, world, character)?;
+        let of = Acquaintance {
+            owner: self.account,
+            world: world.name.clone(),
+            character: character.slug.clone(),
+        };
+        parts.record_use(self.account, UsedThing::Notebook(of.world.clone()));
+
+        let query = match words.trim() {
+            "" => NotebookQuery::Overview,
+            words => NotebookQuery::Search(words.to_owned()),
+        };
+        let entries = parts.talks.notebook(&of, query).await;
+        let entries = entries.map_err(ParlorError::of)?;
+        Ok(entries.into_iter().map(|entry| entry.text).collect())
+    }
+
+    /// Permanently deletes their account with all its data.
+    pub async fn delete(self) -> Result<(), ParlorError> {
+        let parts = self.talks.parts()?;
+        let deleted = parts.talks.delete_person(self.account).await;
+        deleted.map(drop).map_err(ParlorError::of)
+    }
+}
+
+fn find_character(
+    parts: &LibraryParts,
+    visitor: &Visitor,
+    world: &str,
+    name: &str,
+) -> Result<(Arc<World>, Arc<Character>), ParlorError> {
+    let world = parts.talks.world(world).map_err(ParlorError::of)?;
+    let view = CastView::of(visitor);
+    if !view.may_talk_in(&world) {
+        return Err(ParlorError::Invalid(format!(
+            "people can't talk with the characters of '{}': its file can allow that with [mechanics.rooms]",
+            world.name
+        )));
+    }
+
+    let found = view.find_named(&world, name).cloned();
+    let found =
+        found.ok_or_else(|| ParlorError::of(ChatError::UnknownCharacter(name.to_owned())))?;
+    Ok((world, found))
+}

@@ -1,0 +1,297 @@
+//! One chat or room, for one person.
+
+use super::{LibraryParts, ParlorPerson, new_fact};
+use crate::library::lines::SeatView;
+use crate::library::{ParlorError, TalkEvents, TalkLine};
+use parlor_model::room::{RoomLine, TalkChange};
+use parlor_model::{ConversationId, LineEdit, MessageId};
+use parlor_ports::chat::Visitor;
+use parlor_ports::retention::UsedThing;
+use parlor_ports::rooms::{LastLine, SentRoomLine};
+use parlor_ports::talk::command::TalkCommand;
+use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::{
+    AwaitedAnswer, CastView, LinePage, SeatRequest, StoredTalk, SubscriptionEvent, TalkForm,
+    TalkSubscription, Talks,
+};
+use std::sync::Arc;
+use tokio::time::timeout;
+use uuid::Uuid;
+
+const READ_AT_ONCE: u32 = 200;
+
+/// A chat or a room, as one person takes part in it. It stays valid when a chat becomes a room. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct TalkHandle {
+    pub(super) person: ParlorPerson,
+    pub(super) id: ConversationId,
+}
+
+impl TalkHandle {
+    /// Store this to find the talk again with [`ParlorPerson::talk`].
+    pub fn id(&self) -> Uuid {
+        self.id.0
+    }
+
+    /// The running server and the person. Every call on a talk begins here, and counts as a use of it.
+    async fn begin_call(&self) -> Result<(Arc<LibraryParts>, Visitor), ParlorError> {
+        let (parts, visitor) = self.person.visitor().await?;
+        parts.record_use(visitor.account, UsedThing::Talk(self.id));
+        Ok((parts, visitor))
+    }
+
+    async fn stored(&self, parts: &LibraryParts) -> Result<StoredTalk, ParlorError> {
+        let found = parts.talks.find(self.person.account, self.id.into()).await;
+        found.map_err(ParlorError::of)
+    }
+
+    /// Its title, which is empty for a chat in which nothing has been said.
+    pub async fn title(&self) -> Result<String, ParlorError> {
+        let parts = self.person.talks.parts()?;
+        Ok(self.stored(&parts).await?.room.state.title)
+    }
+
+    /// Says a line, and waits for all the answers that follow from it. A room has none if no character felt addressed.
+    /// If you cancel the call, the line may still be said and answered.
+    pub async fn say(&self, text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+        self.say_to(&[], text).await
+    }
+
+    /// Like [`Self::say`], but only the named members of a room hear it.
+    pub async fn whisper(&self, to: &[&str], text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+        if to.is_empty() {
+            return Err(ParlorError::Invalid(
+                "name who is to hear the whisper".to_owned(),
+            ));
+        }
+        self.say_to(to, text).await
+    }
+
+    async fn say_to(&self, to: &[&str], text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let line = SentRoomLine {
+            id: MessageId((parts.talks.ids)()),
+            text: checked_text(&parts, text)?,
+            to: to.iter().map(|name| (*name).to_owned()).collect(),
+            whisper: !to.is_empty(),
+            is_owed: true,
+            actions: None,
+        };
+        self.ask(parts, visitor, SeatRequest::Line(line)).await
+    }
+
+    /// Has a character write another version of this line, and returns it.
+    pub async fn regenerate(&self, line: Uuid) -> Result<Vec<TalkLine>, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let command = TalkCommand::Regenerate(MessageId(line));
+        self.ask(parts, visitor, SeatRequest::Command(command))
+            .await
+    }
+
+    /// Runs on a task of its own, so that a cancelled call still leaves the talk.
+    async fn ask(
+        &self,
+        parts: Arc<LibraryParts>,
+        visitor: Visitor,
+        request: SeatRequest,
+    ) -> Result<Vec<TalkLine>, ParlorError> {
+        let id = self.id;
+        let asking = tokio::spawn(async move {
+            let subscribed = parts
+                .talks
+                .subscribe(visitor.clone(), id.into(), None, false);
+            let (talk, mut subscription) = subscribed.await.map_err(ParlorError::of)?;
+
+            let answered = parts.shutdown.run_until_cancelled(async {
+                let is_whisper = matches!(&request, SeatRequest::Line(line) if line.whisper);
+                if is_whisper && subscription.seat.form() == TalkForm::Chat {
+                    return Err(ParlorError::Invalid(
+                        "a chat has no whispers: use `say`".to_owned(),
+                    ));
+                }
+                let awaited = subscription.seat.ask(&talk, request).await;
+                wait_for(awaited.map_err(ParlorError::of)?, &mut subscription).await
+            });
+            let answered = answered.await;
+            subscription.seat.step_out().await;
+
+            let awaited = answered.ok_or(ParlorError::Stopped)??;
+            let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
+            Ok(answers_with_help(&awaited, &reader))
+        });
+        asking.await.map_err(|_| ParlorError::Stopped)?
+    }
+
+    /// Everything that the person has said and heard here, oldest first.
+    pub async fn lines(&self) -> Result<Vec<TalkLine>, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let talk = self.stored(&parts).await?;
+        let reader = SeatView::new(&parts.talks.worlds, &talk.room, &visitor);
+
+        let mut all: Vec<TalkLine> = Vec::new();
+        loop {
+            let page = LinePage {
+                after: all.last().map(|line| line.order),
+                before: None,
+                limit: READ_AT_ONCE,
+            };
+            let lines = parts.talks.lines(&talk, visitor.account, page).await;
+            let lines = lines.map_err(ParlorError::of)?;
+            if lines.is_empty() {
+                return Ok(all);
+            }
+            all.extend(lines.iter().map(|line| reader.show(line)));
+        }
+    }
+
+    /// Subscribes to what happens from now on, or from the line after the one with the id `after`. In a room, a person
+    /// hears other people's lines only while they are subscribed.
+    pub async fn events(&self, after: Option<Uuid>) -> Result<TalkEvents, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let id = self.id;
+        let after = after.map(|line| LastLine::Id(MessageId(line)));
+
+        // On a task of its own, so that a cancelled call doesn't leak a subscription.
+        let subscribing = tokio::spawn(async move {
+            let subscribed = parts
+                .talks
+                .subscribe(visitor.clone(), id.into(), after, true);
+            let (talk, subscription) = subscribed.await.map_err(ParlorError::of)?;
+            let reader = SeatView::new(&parts.talks.worlds, &talk, &visitor);
+            Ok(TalkEvents::spawn(
+                subscription,
+                reader,
+                parts.shutdown.clone(),
+            ))
+        });
+        subscribing.await.map_err(|_| ParlorError::Stopped)?
+    }
+
+    /// Makes something happen in this talk alone, which all its characters witness. Returns the id of its line.
+    pub async fn narrate(&self, text: &str) -> Result<Uuid, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let talk = self.stored(&parts).await?;
+        let world = parts.talks.world(talk.room.world.as_str());
+        let world = world.map_err(ParlorError::of)?;
+        let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
+        Talks::check_witnesses(&talk, &world, &fact.known_by).map_err(ParlorError::of)?;
+
+        let line = RoomLine::narration(MessageId(fact.id.0), fact.text, fact.at);
+        let narrated = parts.talks.narrate(&talk, line, &fact.known_by).await;
+        narrated.map(|()| fact.id.0).map_err(ParlorError::of)
+    }
+
+    /// Replaces the text of one of the person's lines, or of an answer to them.
+    pub async fn edit_line(&self, line: Uuid, text: &str) -> Result<(), ParlorError> {
+        let text = checked_text(&*self.person.talks.parts()?, text)?;
+        self.command(TalkCommand::Edit(MessageId(line), LineEdit::Replace(text)))
+            .await
+    }
+
+    /// Permanently deletes the text of such a line, also from the characters' memory.
+    pub async fn delete_line(&self, line: Uuid) -> Result<(), ParlorError> {
+        self.command(TalkCommand::Edit(MessageId(line), LineEdit::Delete))
+            .await
+    }
+
+    /// Stops the characters, who say no more until somebody speaks.
+    pub async fn stop_answers(&self) -> Result<(), ParlorError> {
+        self.command(TalkCommand::Stop).await
+    }
+
+    /// Says that the [help](TalkLine::help) was not needed, so that the characters answer as usual again.
+    pub async fn dismiss_alarm(&self) -> Result<(), ParlorError> {
+        self.command(TalkCommand::FalseAlarm).await
+    }
+
+    async fn command(&self, command: TalkCommand) -> Result<(), ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let done = parts.talks.command(&visitor, self.id.into(), command).await;
+        done.map(drop).map_err(ParlorError::of)
+    }
+
+    pub async fn set_title(&self, title: &str) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            title: Some(title.to_owned()),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
+    /// Replaces the [author's note](super::NewTalk::note). An empty one removes it.
+    pub async fn set_note(&self, note: &str) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            note: Some(note.to_owned()),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
+    async fn change(&self, change: TalkChange) -> Result<(), ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let changed = parts.talks.change(visitor.account, self.id.into(), change);
+        changed.await.map(drop).map_err(ParlorError::of)
+    }
+
+    /// Returns a new code for [`ParlorPerson::accept`], and ends the previous one. A chat becomes a room.
+    pub async fn invite(&self) -> Result<String, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let invited = parts.talks.invite(visitor.account, self.id.into()).await;
+        invited.map(|(_, code)| code).map_err(ParlorError::of)
+    }
+
+    /// Brings in another character, who knows nothing of what was said before. A chat becomes a room.
+    pub async fn bring(&self, character: &str) -> Result<(), ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let brought = parts
+            .talks
+            .bring(visitor.account, self.id.into(), character);
+        brought.await.map(drop).map_err(ParlorError::of)
+    }
+
+    /// Permanently deletes the talk, which the person must own.
+    pub async fn delete(self) -> Result<(), ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let deleted = parts.talks.delete(visitor.account, self.id.into()).await;
+        deleted.map_err(ParlorError::of)
+    }
+}
+
+fn checked_text(parts: &LibraryParts, text: &str) -> Result<String, ParlorError> {
+    Talks::check_line(text, parts.text_bytes_max).map_err(ParlorError::of)?;
+    Ok(text.to_owned())
+}
+
+async fn wait_for(
+    mut awaited: AwaitedAnswer,
+    subscription: &mut TalkSubscription,
+) -> Result<AwaitedAnswer, ParlorError> {
+    while !awaited.is_over {
+        match timeout(AwaitedAnswer::LOOK_EVERY, subscription.next()).await {
+            Ok(SubscriptionEvent::Update(TalkUpdate::Gone) | SubscriptionEvent::FellBehind) => {
+                let why =
+                    "the talk was deleted or became a room before the answer came: read its lines";
+                return Err(ParlorError::Unavailable(why.to_owned()));
+            }
+            Ok(SubscriptionEvent::Update(update)) => {
+                subscription.track(&mut awaited, Some(&update)).await;
+            }
+            Ok(SubscriptionEvent::ConfirmDue) => subscription.confirm().await,
+            Err(_) => subscription.track(&mut awaited, None).await,
+        }
+    }
+    Ok(awaited)
+}
+
+/// The help that belongs to the person's own line goes with the first answer, because the caller gets only those.
+fn answers_with_help(awaited: &AwaitedAnswer, reader: &SeatView) -> Vec<TalkLine> {
+    let mut answers: Vec<_> = awaited
+        .answers
+        .iter()
+        .map(|line| reader.show(line))
+        .collect();
+    if let Some(first) = answers.first_mut().filter(|first| first.help.is_none()) {
+        first.help = reader.show(&awaited.line).help;
+    }
+    answers
+}

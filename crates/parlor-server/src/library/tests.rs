@@ -1,0 +1,214 @@
+use super::*;
+use std::sync::Arc;
+use std::time::Duration;
+use tempfile::TempDir;
+
+const GAME: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/game/keep.toml");
+
+async fn start(directory: &TempDir, world: &str) -> Parlor {
+    let builder = Parlor::builder(directory.path()).world(world);
+    builder.start().await.unwrap()
+}
+
+fn texts(lines: &[TalkLine]) -> Vec<&str> {
+    lines.iter().map(|line| line.text.as_str()).collect()
+}
+
+/// All remaining events of a stream that is about to end.
+async fn rest(mut events: TalkEvents) -> Vec<TalkEvent> {
+    let mut all = Vec::new();
+    let reading = async {
+        while let Some(event) = events.next().await {
+            all.push(event);
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), reading)
+        .await
+        .unwrap();
+    all
+}
+
+#[tokio::test]
+async fn a_character_remembers_a_person_after_a_restart() {
+    let directory = tempfile::tempdir().unwrap();
+    let parlor = start(&directory, "companions").await;
+    let ann = parlor.talks().person("1", "Ann").await.unwrap();
+    let first = ann.begin_chat(
+        "companions",
+        "ines-okafor",
+        NewTalk::default().title("Dogs"),
+    );
+    let first = first.await.unwrap();
+    let answers = first.say("My dog is called Biscuit.").await.unwrap();
+    assert!(answers.len() == 1 && answers[0].is_by_character);
+
+    // Handles and subscriptions don't keep it from stopping.
+    let events = first.events(None).await.unwrap();
+    parlor.stop().await.unwrap();
+    assert_eq!(rest(events).await, []);
+    assert_eq!(first.lines().await, Err(ParlorError::Stopped));
+
+    let parlor = start(&directory, "companions").await;
+    let ann = parlor.talks().person("1", "Ann").await.unwrap();
+    let stored = ann.talk(first.id()).await.unwrap();
+    let lines = stored.lines().await.unwrap();
+    assert_eq!(
+        texts(&lines),
+        ["My dog is called Biscuit.", &answers[0].text]
+    );
+    assert_eq!(
+        (&*lines[0].from, &*stored.title().await.unwrap()),
+        ("Ann", "Dogs")
+    );
+
+    let second = ann.begin_chat("companions", "ines-okafor", NewTalk::default());
+    let answers = second
+        .await
+        .unwrap()
+        .say("What is my dog called?")
+        .await
+        .unwrap();
+    assert!(answers[0].text.contains("Biscuit"), "{answers:?}");
+    assert_eq!(ann.talks().await.unwrap().len(), 2);
+
+    let memories = async || ann.memories("companions", "ines-okafor", "").await.unwrap();
+    assert_eq!(memories().await, ["My dog is called Biscuit."]);
+    stored.delete().await.unwrap();
+    assert_eq!(memories().await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_guest_hears_neither_the_former_chat_nor_a_whisper() {
+    let directory = tempfile::tempdir().unwrap();
+    let parlor = start(&directory, "friends").await;
+    let ann = parlor.talks().person("1", "Ann").await.unwrap();
+    let bob = parlor.talks().person("2", "Bob").await.unwrap();
+    let talk = ann
+        .begin_chat("friends", "Ross", NewTalk::default())
+        .await
+        .unwrap();
+    talk.say("This is before Bob.").await.unwrap();
+    assert!(matches!(
+        bob.talk(talk.id()).await,
+        Err(ParlorError::UnknownTalk(_))
+    ));
+    assert!(matches!(
+        talk.whisper(&["Ross"], "Psst.").await,
+        Err(ParlorError::Invalid(_))
+    ));
+
+    let bobs = bob.accept(&talk.invite().await.unwrap()).await.unwrap();
+    let events = bobs.events(None).await.unwrap();
+    talk.whisper(&["Ross"], "This is a whisper.").await.unwrap();
+    let answers = talk.say("Ross, this is for all.").await.unwrap();
+    let mut aloud = vec!["Ross, this is for all."];
+    aloud.extend(texts(&answers));
+    assert!(aloud.len() > 1);
+    assert_eq!(texts(&bobs.lines().await.unwrap()), aloud);
+
+    assert!(matches!(
+        bobs.clone().delete().await,
+        Err(ParlorError::NotAllowed(_))
+    ));
+    talk.delete().await.unwrap();
+    let events = rest(events).await;
+    let heard = events.iter().filter_map(|event| match event {
+        TalkEvent::Line(line) => Some(line.text.as_str()),
+        _ => None,
+    });
+    assert_eq!(heard.collect::<Vec<_>>(), aloud);
+    assert_eq!(events.last(), Some(&TalkEvent::Gone));
+}
+
+#[tokio::test]
+async fn a_dialect_is_told_the_talk_and_the_facts_and_its_character_acts() {
+    let directory = tempfile::tempdir().unwrap();
+    let requests = Arc::new(parking_lot::Mutex::new(Vec::new()));
+    let seen = requests.clone();
+    let builder = Parlor::builder(directory.path()).world(GAME);
+    let builder = builder.dialect("voice", move |request| {
+        seen.lock().push(request);
+        async { Ok("Hm.".to_owned()) }
+    });
+    let parlor = builder.start().await.unwrap();
+    let talks = parlor.talks();
+    let ann = talks.person("1", "Ann").await.unwrap();
+    let chat = ann.begin_chat("keep", "odda", NewTalk::default().note("It is late."));
+    let chat = chat.await.unwrap();
+    let facts_after = async |line| {
+        chat.say(line).await.unwrap();
+        let request: DialectRequest = requests.lock().pop().unwrap();
+        assert_eq!((&*request.world, request.talk), ("keep", Some(chat.id())));
+        assert_eq!(request.note, "It is late.");
+        Vec::from_iter(request.facts.into_iter().map(|fact| fact.text))
+    };
+
+    let bridge = "The bridge has fallen.".to_owned();
+    let fact = talks.post_fact("keep", &bridge, &["odda"]).await.unwrap();
+    talks
+        .post_fact("keep", "Only Bram knows this.", &["bram"])
+        .await
+        .unwrap();
+    chat.narrate("A crow lands.").await.unwrap();
+    let facts = facts_after("Good evening.").await;
+    assert!(facts.contains(&bridge) && facts.contains(&"A crow lands.".to_owned()));
+    assert!(!facts.concat().contains("Only Bram"), "{facts:?}");
+    assert_eq!(talks.withdraw_fact("keep", fact).await, Ok(true));
+    assert!(!facts_after("Well then.").await.contains(&bridge));
+
+    let answers = chat.say("A pie, please.").await.unwrap();
+    let action = &answers[0].actions[0];
+    assert_eq!(
+        (&*action.name, &action.arguments["item"]),
+        ("sell", &"pie".into())
+    );
+}
+
+#[tokio::test]
+async fn mistakes_have_types() {
+    use ParlorError::{Invalid, UnknownCharacter, UnknownInvitation, UnknownLine, UnknownWorld};
+    let directory = tempfile::tempdir().unwrap();
+    let parlor = start(&directory, "friends").await;
+    let ann = parlor.talks().person("1", "Ann").await.unwrap();
+    let begin = async |world, character, choices| ann.begin_chat(world, character, choices).await;
+    let plain = NewTalk::default;
+
+    assert!(matches!(
+        parlor.talks().person("", "Ann").await,
+        Err(Invalid(_))
+    ));
+    assert!(matches!(
+        begin("mordor", "ross", plain()).await,
+        Err(UnknownWorld(_))
+    ));
+    assert!(matches!(
+        begin("friends", "Gandalf", plain()).await,
+        Err(UnknownCharacter(_))
+    ));
+    assert!(matches!(
+        begin("friends", "ross", plain().title("a\nb")).await,
+        Err(Invalid(_))
+    ));
+    assert!(matches!(
+        ann.accept("nonsense").await,
+        Err(UnknownInvitation(_))
+    ));
+
+    let chat = begin("friends", "ross", plain()).await.unwrap();
+    assert!(matches!(chat.say(" ").await, Err(Invalid(_))));
+    assert!(matches!(
+        chat.delete_line(uuid::Uuid::nil()).await,
+        Err(UnknownLine(_))
+    ));
+    let stranger = parlor
+        .say("friends", "Gandalf", "Hello.")
+        .await
+        .unwrap_err();
+    assert!(matches!(stranger.downcast_ref(), Some(UnknownCharacter(_))));
+}
+
+#[test]
+fn a_request_can_be_built_for_a_test() {
+    let request = DialectRequest::new("Ross").with_line("Ann", "Hello.");
+    assert_eq!(request.with_line("Ross", "Hi.").heard(), Some("Hello."));
+}

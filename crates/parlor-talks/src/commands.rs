@@ -1,0 +1,97 @@
+//! Changes to a talk that need no subscription.
+
+use crate::{StoredTalk, TalkError, TalkForm, TalkRef, TalkResult, Talks};
+use parlor_model::AccountId;
+use parlor_model::room::{Room, TalkChange};
+use parlor_ports::chat::Visitor;
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
+use parlor_ports::rooms::RoomCommand;
+use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use std::sync::Arc;
+use uuid::Uuid;
+
+impl Talks {
+    /// Checks the text of a person's line.
+    pub fn check_line(text: &str, bytes_max: usize) -> TalkResult<()> {
+        if text.trim().is_empty() || text.contains('\0') {
+            return Err(TalkError::InvalidLine);
+        }
+        if text.len() > bytes_max {
+            return Err(TalkError::LineTooLong { bytes_max });
+        }
+        Ok(())
+    }
+
+    /// Edits, regenerates or branches at a line, stops an answer, or dismisses an alarm. It doesn't wait for answers.
+    pub async fn command(
+        &self,
+        visitor: &Visitor,
+        talk: TalkRef,
+        command: TalkCommand,
+    ) -> TalkResult<TalkOutcome> {
+        let id = (self.ids)();
+        Ok(match self.form_of(talk).await? {
+            TalkForm::Chat => self.chats()?.command(visitor, talk.id, id, command).await?,
+            TalkForm::Room => {
+                let rooms = self.rooms()?;
+                rooms.talk_command(visitor, talk.id, id, command).await?
+            }
+        })
+    }
+
+    /// Changes the title or the options of a talk that this person owns, and returns the talk.
+    pub async fn change(
+        &self,
+        account: Uuid,
+        talk: TalkRef,
+        change: TalkChange,
+    ) -> TalkResult<StoredTalk> {
+        let found = self.find(account, talk).await?;
+        let world = self.worlds.get(&found.room.world);
+        let change = change.checked(world.as_ref().and_then(|world| found.greeter(world)))?;
+
+        if found.form() == TalkForm::Room {
+            let command = RoomCommand::Change(change);
+            let room: Arc<Room> = self.rooms()?.command(account, talk.id, command).await?;
+            return Ok(Arc::unwrap_or_clone(room).into());
+        }
+        if !self.store.change_session(talk.id, account, &change).await? {
+            return Err(talk.unknown());
+        }
+        self.find(account, talk).await
+    }
+
+    /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
+    pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
+        if self.form_of(talk).await? == TalkForm::Room {
+            return Ok(self.rooms()?.delete(account, talk.id).await?);
+        }
+        let is_deleted = match &self.chats {
+            Some(chats) => chats.delete(account, talk.id).await?,
+            None => self.store.delete_session(talk.id, account).await?,
+        };
+        is_deleted.then_some(()).ok_or_else(|| talk.unknown())
+    }
+
+    /// Permanently deletes an account with all its data, and ends the subscriptions to its chats. Returns false if there
+    /// is no such account.
+    pub async fn delete_person(&self, account: Uuid) -> TalkResult<bool> {
+        if let Some(chats) = &self.chats {
+            chats.delete_all(account).await?;
+        }
+        Ok(self.store.delete_account(AccountId(account)).await?)
+    }
+
+    /// What a character remembers of a person when the two are alone, from all their talks.
+    pub async fn notebook(
+        &self,
+        of: &Acquaintance,
+        query: NotebookQuery,
+    ) -> TalkResult<Vec<NotebookEntry>> {
+        match &self.rooms {
+            Some(rooms) => Ok(rooms.notebook(of, query).await?),
+            None => Ok(Vec::new()),
+        }
+    }
+}
