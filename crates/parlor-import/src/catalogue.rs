@@ -115,10 +115,10 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<ImportedCharacter, CardImportError> {
-        match self.import_as_it_is(card, options, now).await {
+        match self.import_with_retries(card, options, now).await {
             Err(CardImportError::NoAccount) if options.requester == Requester::Operator => {
                 let card = card.for_everybody();
-                let imported = self.import_as_it_is(&card, options, now).await?;
+                let imported = self.import_with_retries(&card, options, now).await?;
                 Ok(ImportedCharacter {
                     was_owned: true,
                     ..imported
@@ -141,12 +141,12 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
     ) -> Result<Slug, CardImportError> {
         let taken = self.names(card, Some(slug)).await?;
         let choice = SlugChoice::Preferred(address.clone());
-        let possible = possible(&card.name(), &choice, None);
-        let character = self.first_free(&taken, Some(slug), possible)?;
+        let candidates = candidates(&card.name(), &choice, None);
+        let character = self.first_free(&taken, Some(slug), candidates)?;
         Ok(character.address().clone())
     }
 
-    async fn import_as_it_is(
+    async fn import_with_retries(
         &mut self,
         card: &Card,
         options: &ImportOptions,
@@ -168,12 +168,13 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         options: &ImportOptions,
         now: DateTime<Utc>,
     ) -> Result<Option<ImportedCharacter>, CardImportError> {
-        let is_nobodys = card.own().owner.is_none();
+        let is_ownerless = card.own().owner.is_none();
         let mut taken = match self.taken.take() {
-            Some(taken) if is_nobodys => taken,
+            Some(taken) if is_ownerless => taken,
             _ => self.names(card, None).await?,
         };
-        let mut over = ReplacePolicy::Nobody;
+
+        let mut policy = ReplacePolicy::Nobody;
         let before = holder(&taken, card, &options.slug);
         let mut address = None;
         if let Some(slug) = &before {
@@ -181,39 +182,42 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
                 Ok(Some(kept)) => kept,
                 Ok(None) => return Ok(None),
                 Err(refusal) => {
-                    self.taken = is_nobodys.then_some(taken);
+                    self.taken = is_ownerless.then_some(taken);
                     return Err(refusal);
                 }
             };
-            over = ReplacePolicy::Version(kept.version);
+            policy = ReplacePolicy::Version(kept.version);
             address = Some(kept.address);
             taken = self.names(card, before.as_ref()).await?;
         }
+
         let id = Slug::from(options.id);
         let slug = before.or_else(|| self.world.has_chat().then_some(id));
-        let possible = possible(&card.name(), &options.slug, address);
-        let character = self.first_free(&taken, slug.as_ref(), possible)?;
+        let candidates = candidates(&card.name(), &options.slug, address);
+        let character = self.first_free(&taken, slug.as_ref(), candidates)?;
         let card = &card.called(&character.name);
         let slug = character.slug.clone();
         let address = character.address().clone();
         let entry = CatalogueEntry::new(self.world, slug, address, card);
         let entry = entry.map_err(CardImportError::TooLarge)?;
+
         let put = self
             .catalogue
-            .put_character(&entry, over, options.requester, now);
+            .put_character(&entry, policy, options.requester, now);
         let replaced = match put.await? {
             PutResult::Added => false,
             PutResult::Replaced => true,
             PutResult::Full(why) => return Err(CardImportError::Full(why)),
             PutResult::NotTheirs => return Err(CardImportError::NotTheirs(entry.address)),
-            PutResult::NoAccount if over == ReplacePolicy::Nobody => {
+            PutResult::NoAccount if policy == ReplacePolicy::Nobody => {
                 return Err(CardImportError::NoAccount);
             }
             PutResult::NoAccount | PutResult::NameTaken(_) | PutResult::SlugTaken => {
                 return Ok(None);
             }
         };
-        if is_nobodys {
+
+        if is_ownerless {
             taken.add(self.world, &character);
             self.taken = Some(taken);
         }
@@ -235,6 +239,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         } else {
             self.world.taken_names()
         };
+
         let is_bound =
             |listed: &CatalogueListing| !self.world.has_chat() || listed.binds(own.owner, is_apart);
         for listed in self.catalogue.catalogue(&self.world.name).await? {
@@ -265,6 +270,7 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
                 Objection::Name { world, name }
             }));
         }
+
         let kept = self.catalogue.kept_card(&world, slug).await?;
         match kept {
             Some(kept) if !options.replace => Err(if is_given {
@@ -277,16 +283,16 @@ impl<'a, C: Catalogue + ?Sized> CardImporter<'a, C> {
         }
     }
 
-    /// The character with the first free name and address in `possible`. Without a `slug`, the address is also the
-    /// slug.
+    /// Returns a character with the first free name and address in `candidates`. Without a `slug`, the address is also
+    /// the slug.
     fn first_free(
         &self,
         taken: &TakenNames,
         slug: Option<&Slug>,
-        possible: impl Iterator<Item = (Slug, String)>,
+        candidates: impl Iterator<Item = (Slug, String)>,
     ) -> Result<Character, CardImportError> {
         let mut objection = None;
-        for (address, name) in possible {
+        for (address, name) in candidates {
             let slug = slug.unwrap_or(&address).clone();
             let character = self.called(slug, address, &name);
             objection = taken.objection(self.world, &character);
@@ -324,7 +330,7 @@ pub fn tell_apart(world: &World, taken: &TakenNames, own: Character) -> Characte
 }
 
 /// Candidate addresses and names for a character, best first. A replaced character keeps its address.
-fn possible(
+fn candidates(
     name: &str,
     choice: &SlugChoice,
     before: Option<Slug>,

@@ -1,4 +1,4 @@
-//! Readers of other people's files. Any of them may come from a stranger, so each reader has its limits.
+//! Readers for files that other programs write. These files are untrusted, so every reader enforces limits.
 //!
 //! - [`card`]: character cards and lorebooks, which [`catalogue`] adds to a world;
 //! - [`chat`]: the chats that messengers export;
@@ -13,7 +13,7 @@ pub mod packed;
 pub mod profiles;
 pub mod texts;
 
-/// Tells the user in which other encoding a file was read.
+/// Returns a note for the user that a file was read in an encoding other than UTF-8.
 fn encoding_note(name: &str) -> String {
     format!("it is not UTF-8 and was read as {name}")
 }

@@ -1,4 +1,4 @@
-//! Plain text out of XML and HTML.
+//! Extracts plain text from XML and HTML.
 
 use quick_xml::events::BytesStart;
 use std::borrow::Cow;
@@ -16,7 +16,7 @@ static NAMED: LazyLock<HashMap<&str, u32>> = LazyLock::new(|| {
 const INLINE_TAGS: &str = "a abbr b big cite code del em font i img ins kbd mark q s small span strike strong sub sup time tt u var wbr";
 const BLOCK_TAGS: &str = "blockquote br div h1 h2 h3 h4 h5 h6 hr li ol p pre ul";
 
-/// Takes HTML's tags out of a text. Other angle brackets stay: `Vec<T>`, `1 < 2`.
+/// Removes HTML tags from a text. Other angle brackets are kept, as in `Vec<T>` and `1 < 2`.
 pub fn without_tags(text: &str) -> String {
     let mut parts = text.split('<');
     let mut plain = parts.next().unwrap_or_default().to_owned();
@@ -55,26 +55,27 @@ pub fn unescaped(text: &str) -> Cow<'_, str> {
     }
     let mut out = String::with_capacity(text.len());
     let mut rest = text;
-    let mut half: Option<u16> = None;
+    let mut high_surrogate: Option<u16> = None;
     while let Some(at) = rest.find('&') {
         if at > 0 {
-            half = None;
+            high_surrogate = None;
         }
         out.push_str(&rest[..at]);
         rest = &rest[at..];
+
         let end = rest.bytes().take(12).position(|b| b == b';');
         let Some((c, width)) = end.and_then(|end| Some((entity(&rest[1..end])?, end + 1))) else {
             out.push('&');
             rest = &rest[1..];
-            half = None;
+            high_surrogate = None;
             continue;
         };
         rest = &rest[width..];
-        match (half.take(), u16::try_from(c)) {
+        match (high_surrogate.take(), u16::try_from(c)) {
             (Some(high), Ok(low @ 0xdc00..=0xdfff)) => {
                 out.extend(char::decode_utf16([high, low]).filter_map(Result::ok));
             }
-            (_, Ok(high @ 0xd800..=0xdbff)) => half = Some(high),
+            (_, Ok(high @ 0xd800..=0xdbff)) => high_surrogate = Some(high),
             _ => out.extend(char::from_u32(c)),
         }
     }
@@ -107,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entities_become_characters_and_emoji_may_be_halves() {
+    fn entities_and_surrogate_pairs_are_decoded() {
         for (text, right) in [
             ("a &amp; b &lt;3 &quot;x&quot; &apos;", "a & b <3 \"x\" '"),
             ("&#10;&#x41;&#8364;", "\nA€"),

@@ -7,7 +7,7 @@ use std::sync::Arc;
 #[derive(Debug, Clone, PartialEq)]
 pub struct StockText {
     pub text: Arc<str>,
-    /// Without one it fits any topic.
+    /// A text without a topic fits any topic.
     pub topic: Option<String>,
     /// The opinion that it expresses, -1 to 1.
     pub stance: Option<f64>,
@@ -26,6 +26,7 @@ pub fn read_texts(file: &str) -> Result<Vec<StockText>, String> {
                 .to_owned(),
         );
     }
+
     let mut texts = match b",;\t"
         .iter()
         .find_map(|separator| from_table(file, *separator))
@@ -40,6 +41,7 @@ pub fn read_texts(file: &str) -> Result<Vec<StockText>, String> {
             })
             .collect(),
     };
+
     texts.retain(|one| !one.text.is_empty());
     if texts.is_empty() {
         return Err("it has no texts: write one in each line".to_owned());
@@ -59,6 +61,7 @@ fn from_table(file: &str, separator: u8) -> Option<Result<Vec<StockText>, String
             .position(|one| one.trim().eq_ignore_ascii_case(name))
     });
     text?;
+
     let texts = rows.map(|row| {
         let line = row.position().map_or(0, csv::Position::line);
         if row.iter().skip(headings.len()).any(|cell| !cell.is_empty()) {

@@ -16,22 +16,22 @@ pub(super) const CARD_FILE: &str = "card.json";
 /// Maximum compression ratio of a file.
 const RATIO_MAX: u64 = 1_000;
 /// Signature at the start of a file in the archive.
-const FILE: &[u8; 4] = b"PK\x03\x04";
+const FILE_SIGNATURE: &[u8; 4] = b"PK\x03\x04";
 /// Maximum number of offsets in a picture that are tried as the start of an archive.
 const STARTS_MAX: usize = 8;
 /// Signature at the start of a file's record in the archive's directory.
-const RECORD: &[u8; 4] = b"PK\x01\x02";
+const RECORD_SIGNATURE: &[u8; 4] = b"PK\x01\x02";
 
 type Charx<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 pub(super) fn is_zip(bytes: &[u8]) -> bool {
-    bytes.starts_with(FILE) || bytes.starts_with(b"PK\x05\x06")
+    bytes.starts_with(FILE_SIGNATURE) || bytes.starts_with(b"PK\x05\x06")
 }
 
 /// Reads the card from an archive appended to a picture.
-pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError> {
+pub(super) fn read_appended(bytes: &[u8], media: Media) -> Result<Card, CardError> {
     check_count(bytes)?;
-    let Some(start) = memchr::memmem::find_iter(bytes, FILE)
+    let Some(start) = memchr::memmem::find_iter(bytes, FILE_SIGNATURE)
         .take(STARTS_MAX)
         .find(|start| ZipArchive::new(Cursor::new(&bytes[*start..])).is_ok())
     else {
@@ -45,6 +45,7 @@ pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError>
             "a {kind} picture {what}: take the PNG, JSON or CHARX that the card's program exports"
         )));
     };
+
     let mut card = read(&bytes[start..])?;
     if card.picture().is_none() {
         card.take_picture(&bytes[..start]);
@@ -52,7 +53,7 @@ pub(super) fn read_behind(bytes: &[u8], media: Media) -> Result<Card, CardError>
     Ok(card)
 }
 
-/// Whether there is EXIF data, and a card's JSON: as it is, as decimal bytes, or in base64.
+/// True if the bytes contain EXIF data and a card's JSON, whether as plain text, decimal bytes or base64.
 fn has_card_in_exif(bytes: &[u8]) -> bool {
     let has = |part: &str| memchr::memmem::find(bytes, part.as_bytes()).is_some();
     (has("EXIF") || has("Exif"))
@@ -70,6 +71,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
             "it has two files of the same name".to_owned(),
         ));
     }
+
     let has = |start: &str| {
         archive
             .file_names_raw()
@@ -79,6 +81,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
         let what = "an archive of Backyard AI (.byaf), which is not read: export the character as PNG or JSON";
         return Err(CardError::NoCharacter(what.to_owned()));
     }
+
     let json = unpack(&mut archive, CARD_FILE, JSON_BYTES_MAX)?;
     let mut card = super::from_json(&json)?;
     let icon = card
@@ -91,6 +94,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
             Err(error) => card.warn(format!("the picture is left out: {error}")),
         }
     }
+
     let used = 1 + usize::from(card.picture().is_some());
     let files = archive
         .file_names_raw()
@@ -108,7 +112,7 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
 /// Rejects a directory that would be too expensive to read. Counts the records actually in the file, because the
 /// count that an archive declares may be false.
 fn check_count(bytes: &[u8]) -> Result<(), CardError> {
-    let records = memchr::memmem::find_iter(bytes, RECORD);
+    let records = memchr::memmem::find_iter(bytes, RECORD_SIGNATURE);
     if records.take(ARCHIVE_FILES_MAX + 1).count() > ARCHIVE_FILES_MAX {
         return Err(CardError::Charx(format!(
             "it has more than {ARCHIVE_FILES_MAX} files"
@@ -125,6 +129,7 @@ fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, Ca
         zip::result::ZipError::FileNotFound => damaged("there is no such file in it".to_owned()),
         other => damaged(other.to_string()),
     })?;
+
     if !file.is_file() {
         return Err(damaged(
             "it is not a file, but a directory or a link".to_owned(),
@@ -135,6 +140,7 @@ fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, Ca
             "it is compressed by a factor of more than {RATIO_MAX}"
         )));
     }
+
     let mut bytes = Vec::new();
     Read::take(&mut file, max as u64 + 1)
         .read_to_end(&mut bytes)

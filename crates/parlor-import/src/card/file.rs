@@ -1,9 +1,10 @@
-//! Writes a card as a file that [`super::read_card`] reads back whole.
+//! Writes a card to a file that [`super::read_card`] can read back without loss.
 
 use super::charx::CARD_FILE;
 use parlor_model::card::{Card, CardError, Media, Picture, into_png};
 use serde_json::{Value, json};
 use std::io::{Cursor, Write};
+use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
@@ -28,7 +29,7 @@ impl CardFile {
     }
 }
 
-/// The JSON of a card whose picture is kept apart from it.
+/// Returns the card's JSON without its inline picture, for callers that store the picture separately.
 pub fn without_inline_picture(card: &Card) -> Result<Value, CardError> {
     let mut json: Value = serde_json::from_str(&card.to_v3_json())
         .map_err(|error| CardError::Json(error.to_string()))?;
@@ -50,6 +51,7 @@ pub fn without_inline_picture(card: &Card) -> Result<Value, CardError> {
 fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
     let ending = picture.media().as_str().trim_start_matches("image/");
     let path = format!("assets/icon/images/main.{ending}");
+
     let mut json = without_inline_picture(card)?;
     let mut assets = json["data"]["assets"]
         .as_array()
@@ -59,16 +61,16 @@ fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
     let uri = format!("embeded://{path}");
     assets.push(json!({ "type": "icon", "name": "main", "ext": ending, "uri": uri }));
     json["data"]["assets"] = assets.into();
-    let write = || {
-        let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
-        let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
-        archive.start_file(CARD_FILE, options)?;
-        archive.write_all(json.to_string().as_bytes())?;
-        archive.start_file(path.as_str(), options)?;
-        archive.write_all(picture.bytes())?;
-        archive.finish()
-    };
-    write()
-        .map(Cursor::into_inner)
-        .map_err(|error| CardError::Charx(error.to_string()))
+
+    write_archive(&json, &path, picture).map_err(|error| CardError::Charx(error.to_string()))
+}
+
+fn write_archive(json: &Value, picture_path: &str, picture: &Picture) -> ZipResult<Vec<u8>> {
+    let options = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
+    let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
+    archive.start_file(CARD_FILE, options)?;
+    archive.write_all(json.to_string().as_bytes())?;
+    archive.start_file(picture_path, options)?;
+    archive.write_all(picture.bytes())?;
+    archive.finish().map(Cursor::into_inner)
 }

@@ -32,18 +32,18 @@ struct ForeignFormat {
     /// The key in `extensions` under which the rest of the file is kept.
     key: &'static str,
     /// Recognises the format by its fields.
-    is_it: fn(&Members) -> bool,
+    matches: fn(&Members) -> bool,
     /// Pairs of a card field and the text field in the file that fills it.
     texts: &'static [(&'static str, &'static str)],
     /// Moves any other supported fields from the file into the card.
     rest: fn(&mut Members, &mut Members),
 }
 
-const FORMS: [ForeignFormat; 7] = [
+const FORMATS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of Agnai",
         key: "agnai",
-        is_it: |file| {
+        matches: |file| {
             let persona = file.object("persona");
             persona.is_some_and(|persona| persona.has("attributes"))
         },
@@ -62,7 +62,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of Eliza",
         key: "eliza",
-        is_it: |file| {
+        matches: |file| {
             let marks = ["system", "lore", "messageExamples", "style", "adjectives"];
             file.has("bio") && marks.iter().any(|key| file.has(key))
         },
@@ -72,7 +72,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of Pygmalion",
         key: "pygmalion",
-        is_it: |file| file.has("char_name"),
+        matches: |file| file.has("char_name"),
         texts: &[
             ("name", "char_name"),
             ("description", "char_persona"),
@@ -85,7 +85,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of Chub",
         key: "chub",
-        is_it: |file| file.has("first_message"),
+        matches: |file| file.has("first_message"),
         texts: &[
             ("description", "personality"),
             ("personality", "tavern_personality"),
@@ -104,7 +104,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a profile",
         key: "profile",
-        is_it: |file| file.has("persona") || file.has("bio") || file.has("user_char"),
+        matches: |file| file.has("persona") || file.has("bio") || file.has("user_char"),
         texts: &[
             ("first_mes", "greeting"),
             ("scenario", "scenario"),
@@ -115,7 +115,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of Character.AI",
         key: "character_ai",
-        is_it: |file| file.has("greeting") && file.has("definition"),
+        matches: |file| file.has("greeting") && file.has("definition"),
         texts: &[
             ("first_mes", "greeting"),
             ("description", "description"),
@@ -126,7 +126,7 @@ const FORMS: [ForeignFormat; 7] = [
     ForeignFormat {
         what: "a character of text-generation-webui",
         key: "text-generation-webui",
-        is_it: |file| file.has("context") || file.has("greeting"),
+        matches: |file| file.has("context") || file.has("greeting"),
         texts: &[
             ("description", "context"),
             ("first_mes", "greeting"),
@@ -137,7 +137,7 @@ const FORMS: [ForeignFormat; 7] = [
 ];
 
 /// Files that are not characters: the keys that identify each kind, and its description.
-const OTHERS: [(&[&str], &str); 14] = [
+const OTHER_FILE_KINDS: [(&[&str], &str); 14] = [
     (
         &["chat_metadata"],
         "a chat of SillyTavern ('parlor dialect import' reads chats)",
@@ -178,19 +178,21 @@ pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
     if file.has("first_mes") {
         return Ok(None);
     }
-    if let Some(form) = FORMS.iter().find(|form| (form.is_it)(file)) {
-        let (data, warnings) = form.read(file.clone());
+    if let Some(format) = FORMATS.iter().find(|format| (format.matches)(file)) {
+        let (data, warnings) = format.read(file.clone());
         if ESSENTIAL_TEXTS.iter().any(|key| !data.text(key).is_empty()) {
-            return Card::from_foreign(form.what, data, warnings).map(Some);
+            return Card::from_foreign(format.what, data, warnings).map(Some);
         }
     }
+
     let texts = TEXTS_V1.iter().filter(|key| file.has(key)).count();
     let is_other = |marks: &[&str]| marks.iter().all(|key| file.has(key));
     if texts < 2
-        && let Some((_, what)) = OTHERS.iter().find(|(marks, _)| is_other(marks))
+        && let Some((_, what)) = OTHER_FILE_KINDS.iter().find(|(marks, _)| is_other(marks))
     {
         return Err(CardError::NoCharacter((*what).to_owned()));
     }
+
     let others: Vec<&str> = file
         .names()
         .filter(|name| !CARD_FIELDS.contains(name))
@@ -225,16 +227,19 @@ impl ForeignFormat {
                 file.remove(from);
             }
         }
+
         for shared in ["tags", "alternate_greetings", "character_book"] {
             if file.has_items(shared) && !data.has(shared) {
                 move_field(&mut file, shared, &mut data, shared);
             }
         }
         (self.rest)(&mut file, &mut data);
+
         let examples = data.text("mes_example");
         if !examples.is_empty() {
             data.put("mes_example", &with_macros(&examples));
         }
+
         let unused: Vec<&str> = file.names().filter(|name| !is_bookkeeping(name)).collect();
         let mut warnings = Vec::new();
         if !unused.is_empty() {
@@ -244,6 +249,7 @@ impl ForeignFormat {
                 listed(&unused)
             ));
         }
+
         let mut extensions = data.object("extensions").unwrap_or_default();
         extensions.put(self.key, &file);
         data.put("extensions", &extensions);
@@ -331,6 +337,7 @@ fn agnai(file: &mut Members, data: &mut Members) {
     });
     data.put("description", &parts.collect::<Vec<_>>().join("\n"));
     file.remove("persona");
+
     move_field(file, "alternateGreetings", data, "alternate_greetings");
     move_field(file, "characterBook", data, "character_book");
     let mut extensions = file.object("extensions").unwrap_or_default();
@@ -353,6 +360,13 @@ fn eliza(file: &mut Members, data: &mut Members) {
     }
     parts.retain(|text| !text.is_empty());
     data.put("description", &parts.join("\n"));
+
+    eliza_examples(file, data);
+    likes(file, data, "topics");
+}
+
+/// Converts Eliza's `messageExamples` to the card's example dialogues.
+fn eliza_examples(file: &mut Members, data: &mut Members) {
     let me = data.text("name");
     let mut examples = String::new();
     let talks: Vec<Vec<Members>> = file.get("messageExamples").unwrap_or_default();
@@ -370,7 +384,6 @@ fn eliza(file: &mut Members, data: &mut Members) {
         data.put("mes_example", &examples);
         file.remove("messageExamples");
     }
-    likes(file, data, "topics");
 }
 
 /// Moves favourite topics into Parlor's own extension of the card.
@@ -402,6 +415,7 @@ fn profile(file: &mut Members, data: &mut Members) {
             parts.push(text);
         }
     }
+
     for key in [
         "age",
         "gender",
@@ -416,6 +430,7 @@ fn profile(file: &mut Members, data: &mut Members) {
             file.remove(key);
         }
     }
+
     parts.retain(|text| !text.is_empty());
     data.put("description", &parts.join("\n"));
     let topics = ["interested_topics", "interests", "topics"];

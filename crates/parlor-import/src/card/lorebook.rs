@@ -40,15 +40,18 @@ fn book_in(file: &Members) -> Option<Members> {
     if file.text("spec").starts_with("lorebook") {
         return file.object("data");
     }
+
     if file.text("type") == "risu" && file.has_items("data") && file.object("data").is_none() {
         let mut book = Members::default();
         book.put_from("entries", file, "data");
         return Some(book);
     }
+
     let is_story = file.has("scenarioVersion");
     if let Some(book) = file.object("lorebook").filter(|_| is_story) {
         return book_in(&book);
     }
+
     let is_card = file.has("first_mes") || file.has("data");
     let first = file.objects("entries", 1);
     let are_entries = file.has_items("entries") && first.first().is_none_or(is_entry);

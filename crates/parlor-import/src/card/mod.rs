@@ -1,7 +1,7 @@
-//! Readers of character cards and lorebooks: JSON, PNG pictures, CHARX archives, and what some programs write in
-//! forms of their own.
+//! Reads character cards and lorebooks from JSON, PNG pictures and CHARX archives, and from the formats of some other
+//! programs.
 //!
-//! A card comes from a stranger. Everything here works on bytes in memory, within [`limits`].
+//! Cards are untrusted input. Everything here works on bytes in memory, within [`limits`].
 
 mod charx;
 mod file;
@@ -17,10 +17,11 @@ pub use lorebook::read_lorebook;
 use parlor_model::card::{Card, CardError, Media, Members, limits};
 use parlor_model::world::check::CardReaders;
 
-/// Largest CHARX. Only its card and one picture are unpacked, so it may be larger than other files.
+/// Maximum size of a CHARX archive. It may be larger than other files, because only the card and one picture are
+/// unpacked.
 pub const ARCHIVE_BYTES_MAX: usize = 512 << 20;
 
-/// For the files that a world file names.
+/// The readers for the cards and lorebooks that a world file refers to.
 pub const READERS: CardReaders = CardReaders {
     card: read_card,
     lorebook: read_lorebook,
@@ -33,7 +34,7 @@ pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
         Some(Media::Png) => png::read(bytes),
         _ if charx::is_zip(bytes) => charx::read(bytes),
         _ if text::is_json(bytes) => from_json(bytes),
-        Some(media) => charx::read_behind(bytes, media),
+        Some(media) => charx::read_appended(bytes, media),
         None => from_json(yaml::to_json(bytes)?.as_bytes()),
     }
 }

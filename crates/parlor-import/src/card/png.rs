@@ -16,30 +16,30 @@ const TEXT_BYTES_MAX: usize = JSON_BYTES_MAX / 3 * 4 + 1024;
 /// Reads the card embedded in a picture, along with the picture itself.
 pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
     let chunks = png::chunks(bytes).map_err(CardError::Png)?;
-    let mut unread = None;
+    let mut first_error = None;
     for keyword in CARD_KEYWORDS {
         let Some(chunk) = chunks.iter().find(|chunk| chunk.is_text(keyword)) else {
             continue;
         };
         match card_of(chunk) {
             Ok(mut card) => {
-                if let Some(reason) = unread {
+                if let Some(reason) = first_error {
                     card.warn(format!("{reason}; the older 'chara' was read instead"));
                 }
                 warn_of_assets(&chunks, &mut card);
-                let wants_itself = card
+                let uses_own_file = card
                     .fields()
                     .icon()
                     .is_none_or(|icon| icon.uri == "ccdefault:");
-                if wants_itself || card.picture().is_none() {
+                if uses_own_file || card.picture().is_none() {
                     card.take_picture(bytes);
                 }
                 return Ok(card);
             }
-            Err(error) => unread = unread.or(Some(error)),
+            Err(error) => first_error = first_error.or(Some(error)),
         }
     }
-    Err(unread.unwrap_or(CardError::PngWithoutCard))
+    Err(first_error.unwrap_or(CardError::PngWithoutCard))
 }
 
 fn split_nul(data: &[u8]) -> Option<(&[u8], &[u8])> {

@@ -15,6 +15,7 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
         return Err(CardError::Unknown);
     }
     limits::check("the character's YAML", text.len(), limits::JSON_BYTES_MAX)?;
+
     let mut parser = Parser::new_from_str(&text);
     let mut fields = Map::new();
     let mut key = None::<Value>;

@@ -63,6 +63,7 @@ impl Collection {
         let from = self.person(&message.from)?;
         let thread = self.threads_before.saturating_add(message.thread);
         self.threads = self.threads.max(thread.saturating_add(1));
+
         let (page, start) = self.store(&message.text);
         let at = message.at.or(self.last_at);
         self.last_at = at;
@@ -168,10 +169,12 @@ impl Collection {
             None => name.clone(),
         });
         let names: Vec<String> = names.collect();
+
         let mut out = Self {
             skips: self.skips,
             ..Self::default()
         };
+
         let mut page = 0;
         for entry in std::mem::take(&mut self.entries) {
             // Free each page as soon as it has been read.
@@ -190,6 +193,7 @@ impl Collection {
                 out.skips.media += 1;
                 continue;
             }
+
             out.add(&ExportMessage {
                 thread: entry.thread,
                 from: names[entry.from as usize].clone(),
@@ -262,6 +266,7 @@ impl Collection {
         if self.entries.iter().map(size).sum::<usize>() <= bytes_max {
             return (None, 0);
         }
+
         let mut order: Vec<usize> = (0..self.entries.len()).collect();
         order.sort_unstable_by_key(|number| (self.entries[*number].at, *number));
         let mut room = bytes_max;

@@ -10,7 +10,7 @@ use std::sync::LazyLock;
 const STAMP_BYTES_MAX: usize = 90;
 /// Maximum number of letters in unknown words within a date ("klo", "a las").
 const WORD_CHARS_MAX: usize = 12;
-/// No chat is older.
+/// No chat export is older than this year.
 const YEAR_MIN: i32 = 2009;
 /// The zero of each script that has its own digits; the other nine digits follow it.
 const ZEROS: [char; 17] = [
@@ -51,7 +51,7 @@ pub(super) struct StampFormat {
 /// What the words around the time indicate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum DayPeriod {
-    /// Nothing that needs attention.
+    /// There are no words, or they say nothing about the date order.
     Plain,
     /// The part of the day, in US style ("PM").
     American,
@@ -87,6 +87,7 @@ impl Stamp {
         } else {
             text.into()
         };
+
         let mut numbers = [0u32; 6];
         let mut gaps = [""; 6];
         let mut count = 0;
@@ -105,12 +106,14 @@ impl Stamp {
             count += 1;
             end = start + width;
         }
+
         let separator = separator(gaps[1]).filter(|_| separator(gaps[2]).is_some())?;
         let has_seconds = count == 6;
         let is_time = is_between_times(gaps[4]) && (!has_seconds || is_between_times(gaps[5]));
         if count < 5 || !is_time {
             return None;
         }
+
         let (hour, clock) = hour_of(numbers[3], gaps[3], bare(&text[end..]))?;
         Some(Self {
             numbers: [numbers[0], numbers[1], numbers[2]],
@@ -180,12 +183,12 @@ fn is_between_times(gap: &str) -> bool {
 }
 
 /// The hour of the day, given the words before and after the time.
-fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
+fn hour_of(hour: u32, before: &str, after: &str) -> Option<(u32, DayPeriod)> {
     // Strip the date's suffix ("2023. 12. 31.", "31.12.2023 г."), which comes before those words.
     let before = before.trim_start_matches(['.', '日', '일', 'г']);
     let mut from = None;
     let mut clock = DayPeriod::Plain;
-    for (words, is_behind) in [(before, false), (behind, true)] {
+    for (words, is_after) in [(before, false), (after, true)] {
         let words = bare(words);
         if words.is_empty() {
             continue;
@@ -193,15 +196,16 @@ fn hour_of(hour: u32, before: &str, behind: &str) -> Option<(u32, DayPeriod)> {
         if let Some(known) = day_period(words) {
             from = Some(known);
             clock = match words {
-                "AM" | "PM" if is_behind => DayPeriod::American,
+                "AM" | "PM" if is_after => DayPeriod::American,
                 _ => DayPeriod::Plain,
             };
         } else if words.chars().filter(|c| c.is_alphabetic()).count() > WORD_CHARS_MAX {
             return None;
-        } else if is_behind && !is_word_for_hours(words) {
+        } else if is_after && !is_word_for_hours(words) {
             clock = DayPeriod::Unknown;
         }
     }
+
     let hour = match from {
         // The first hour at or after `from` that a twelve-hour clock shows as `hour`.
         Some(from) if hour <= 12 => (from + (12 + hour % 12 - from % 12) % 12) % 24,
@@ -420,7 +424,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_no_dates() {
+    fn other_texts_are_not_parsed_as_dates() {
         for text in [
             "",
             "12/5",
@@ -444,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn the_order_is_found_in_the_data() {
+    fn the_date_order_is_inferred_from_the_dates() {
         use DateOrder::{DayMonthYear, MonthDayYear, YearMonthDay};
         for (texts, right) in [
             (&["1/2/23, 1:00", "13/2/23, 1:00"][..], DayMonthYear),
@@ -476,7 +480,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_data_leaves_open_is_said() {
+    fn an_ambiguous_date_order_is_reported() {
         for (text, right) in [
             ("1/2/23, 1:00 AM", DateOrder::MonthDayYear),
             ("01/02/23, 1:00 am", DateOrder::DayMonthYear),

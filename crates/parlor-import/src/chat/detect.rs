@@ -29,12 +29,13 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
             "not a known export: it is empty, export the chat again",
         ));
     }
+
     let found = match head.as_bytes().first() {
         Some(b'<') => markup(head),
         Some(b'{' | b'[') => match json(head) {
-            // Telegram is known only by keys that others have too.
+            // Telegram is recognised only by keys that other programs also use.
             found @ (None | Some(ChatFormat::Telegram)) => {
-                unread_json(head).map(Err).or(found.map(Ok))
+                unsupported_json(head).map(Err).or(found.map(Ok))
             }
             found => found.map(Ok),
         },
@@ -43,12 +44,14 @@ pub(super) fn format_of(head: &str) -> Result<ChatFormat, ImportError> {
     if let Some(found) = found {
         return found.map_err(ImportError::Unknown);
     }
+
     let is_exporters_text = head.starts_with("====") && head.contains("\nGuild: ");
     if is_exporters_text || head.starts_with("AuthorID,Author,Date,Content") {
         return Err(ImportError::Unknown(
             "this export of DiscordChatExporter is for people to read: export the channel again as JSON or HTML",
         ));
     }
+
     let lines = head.split(['\n', '\r']).filter(|line| !line.is_empty());
     if own::is_document(head) {
         Ok(ChatFormat::Parlor)
@@ -81,8 +84,8 @@ fn markup(head: &str) -> Option<Result<ChatFormat, &'static str>> {
     }
 }
 
-/// Names an export that is known, but not read.
-fn unread_json(head: &str) -> Option<&'static str> {
+/// Returns an error message if the file is a known export that Parlor does not support.
+fn unsupported_json(head: &str) -> Option<&'static str> {
     let has = |key: &str| head.contains(&format!("\"{key}\":"));
     if has("from_id") {
         None

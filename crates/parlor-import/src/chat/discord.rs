@@ -40,7 +40,7 @@ impl JsonFormat for Discord {
         }
         let name = name_or(&raw.author.nickname.0, &raw.author.name.0);
         let mut id = raw.author.id.0;
-        // The characters of one webhook share its id.
+        // All characters that post through one webhook share its id, so the name has to tell them apart.
         if raw.author.is_bot {
             id += &name;
         }

@@ -114,6 +114,7 @@ impl<R: Read> HtmlReader<R> {
         let event = self.reader.read_event_into(&mut buffer);
         let input = self.reader.get_ref();
         let event = event.map_err(|error| input.fault(format!("malformed page: {error}")))?;
+
         match event {
             Event::Start(element) => {
                 let tag = element.name().as_ref().to_lowercase();
@@ -174,6 +175,7 @@ impl<R: Read> HtmlReader<R> {
             self.open.clear();
             self.draft = Some(PartialMessage::default());
         }
+
         let Some(draft) = &mut self.draft else {
             return;
         };
@@ -182,6 +184,7 @@ impl<R: Read> HtmlReader<R> {
         if has(self.layout.date) && draft.at.is_none() {
             draft.at = moment(&attribute("title"));
         }
+
         let part = match self.open.last_mut() {
             Some(open) => {
                 open.depth += usize::from(open.tag == tag);
@@ -201,6 +204,7 @@ impl<R: Read> HtmlReader<R> {
             None if has(self.layout.text) => Some(MessagePart::Text),
             None => None,
         };
+
         if let Some(part) = part {
             self.open.push(OpenElement {
                 part,
@@ -248,12 +252,14 @@ impl<R: Read> HtmlReader<R> {
             skips.system += 1;
             return;
         }
+
         // "Ann via @gif"
         let name = draft.name.split(" via @").next().unwrap_or_default();
         let name = clean_name(name);
         if !name.is_empty() {
             self.last_name = self.people.name_of(&draft.author, name);
         }
+
         let text = in_one_line(&draft.text, skips);
         if text.is_empty() {
             skips.media += 1;

@@ -24,8 +24,8 @@ fn without_colours(text: &str) -> String {
     let mut parts = text.split("\u{1b}[");
     let first = parts.next().unwrap_or_default().to_owned();
     parts.fold(first, |plain, part| {
-        let behind = part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
-        plain + behind.strip_prefix('m').unwrap_or(behind)
+        let rest = part.trim_start_matches(|c: char| c.is_ascii_digit() || c == ';');
+        plain + rest.strip_prefix('m').unwrap_or(rest)
     })
 }
 
@@ -58,7 +58,7 @@ impl<R: Read> LineReader<R> {
     fn read_any(&mut self, line: &mut String, skips: &mut Skips) -> io::Result<bool> {
         line.clear();
         let mut is_cut = false;
-        let mut is_there = false;
+        let mut has_line = false;
         loop {
             let text = self.input.fill_str()?;
             if text.is_empty() {
@@ -68,13 +68,15 @@ impl<R: Read> LineReader<R> {
                 self.input.consume(1);
                 continue;
             }
-            is_there = true;
+
+            has_line = true;
             let end = memchr::memchr2(b'\n', b'\r', text.as_bytes());
             let part = &text[..end.unwrap_or(text.len())];
             let room = part.len().min(LINE_BYTES_MAX.saturating_sub(line.len()));
             let kept = &part[..part.floor_char_boundary(room)];
             is_cut |= kept.len() < part.len();
             line.push_str(kept);
+
             self.is_after_return = end.is_some_and(|end| text.as_bytes()[end] == b'\r');
             let used = part.len() + usize::from(end.is_some());
             self.input.consume(used);
@@ -82,9 +84,10 @@ impl<R: Read> LineReader<R> {
                 break;
             }
         }
-        self.line += u64::from(is_there);
+
+        self.line += u64::from(has_line);
         skips.cut += u64::from(is_cut);
-        Ok(is_there)
+        Ok(has_line)
     }
 }
 
@@ -107,7 +110,7 @@ pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> 
             }
             match &mut paragraph {
                 None => paragraph = Some(line),
-                Some(open) if open.len() < LINE_BYTES_MAX && goes_on(open, &line) => {
+                Some(open) if open.len() < LINE_BYTES_MAX && continues_sentence(open, &line) => {
                     open.push(' ');
                     open.push_str(line.trim_start());
                 }
@@ -122,7 +125,7 @@ pub fn paragraphs(input: impl Read) -> impl Iterator<Item = io::Result<String>> 
 
 /// True if a sentence continues on the next line: this line is long and has no closing punctuation, and the next
 /// starts in lower case.
-fn goes_on(open: &str, next: &str) -> bool {
+fn continues_sentence(open: &str, next: &str) -> bool {
     let is_long = open.len() >= BROKEN_BYTES_MIN;
     let ends = open
         .trim_end()
@@ -131,25 +134,25 @@ fn goes_on(open: &str, next: &str) -> bool {
     is_long && !ends && begins
 }
 
-/// Input for a parser. Counts the lines consumed, and fails once more than `most` bytes are consumed in one go, so a
+/// Input for a parser. Counts the lines consumed, and fails once more than `limit` bytes are consumed in one go, so a
 /// parser that buffers its input can't be made to hold a gigabyte.
 pub(super) struct BoundedReader<R> {
     pub(super) input: Utf8Reader<R>,
     line: u64,
     consumed: usize,
-    most: usize,
+    limit: usize,
 }
 
-/// A parser that tolerates unbalanced tags, for elements of at most `most` bytes.
+/// Creates a parser that tolerates unbalanced tags, for elements of at most `limit` bytes.
 pub(super) fn markup_reader<R: Read>(
     input: Utf8Reader<R>,
-    most: usize,
+    limit: usize,
 ) -> Reader<BoundedReader<R>> {
     let mut reader = Reader::from_reader(BoundedReader {
         input,
         line: 1,
         consumed: 0,
-        most,
+        limit,
     });
     reader.config_mut().check_end_names = false;
     reader.config_mut().allow_unmatched_ends = true;
@@ -164,14 +167,14 @@ impl<R: Read> BoundedReader<R> {
         ImportError::Malformed { line, what }
     }
 
-    /// Resets the count, allowing another `most` bytes.
+    /// Resets the count, allowing another `limit` bytes.
     pub(super) fn begin(&mut self) {
         self.consumed = 0;
     }
 
     /// True if the limit was exceeded.
     pub(super) fn is_over(&self) -> bool {
-        self.consumed > self.most
+        self.consumed > self.limit
     }
 }
 

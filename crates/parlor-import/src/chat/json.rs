@@ -1,6 +1,6 @@
 //! Finds the messages in a JSON document of any size, holding only one in memory at a time.
 
-use super::{BROKEN_OFF, ImportError};
+use super::{ImportError, TRUNCATED};
 use parlor_model::encoding::Utf8Reader;
 use std::io::{self, Read};
 
@@ -109,16 +109,17 @@ impl<R: Read> Scanner<R> {
                 _ => return Err(self.fault(format!("'{}' is not valid here in JSON", show(byte)))),
             }
         }
+
         if self.started && self.open.is_empty() {
             return Ok(None);
         }
-        Err(self.fault(BROKEN_OFF))
+        Err(self.fault(TRUNCATED))
     }
 
     /// The next byte of a string or an object, where the file must not end.
     #[inline]
     fn inner_byte(&mut self) -> Result<u8, ImportError> {
-        self.input.next()?.ok_or_else(|| self.fault(BROKEN_OFF))
+        self.input.next()?.ok_or_else(|| self.fault(TRUNCATED))
     }
 
     fn fault(&self, what: impl Into<String>) -> ImportError {
@@ -183,6 +184,7 @@ impl<R: Read> Scanner<R> {
             } else {
                 is_whole = false;
             }
+
             if in_string {
                 in_string = escaped || byte != b'"';
                 escaped = !escaped && byte == b'\\';

@@ -40,6 +40,7 @@ impl JsonFormat for Messenger {
         if raw.is_unsent || !is_words || is_reaction(&text) {
             return Ok(ObjectContent::Notice);
         }
+
         // "Ann sent an attachment."
         let is_about_sender = !from.is_empty() && text.starts_with(&from) && text.ends_with('.');
         if raw.share.is_some() && is_about_sender {
@@ -78,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn broken_utf_8_is_mended_and_nothing_else() {
+    fn only_doubly_encoded_utf_8_is_repaired() {
         for (text, right) in [
             ("caf\u{c3}\u{a9} \u{f0}\u{9f}\u{98}\u{80}", "café 😀"),
             ("café", "café"),

@@ -18,7 +18,7 @@
 //!    For JSON, a `JsonFormat` that interprets one object is enough.
 //! 2. Add a variant to [`ChatFormat`], an arm to `source`, and a way to recognise the format to `detect.rs`.
 //!
-//! # What to notice
+//! # Guarantees
 //!
 //! - Text may be in any encoding that [`parlor_model::encoding`] can detect.
 //! - An export is written by a program, but it may come from anybody. Lines, elements, texts and names have a
@@ -71,7 +71,7 @@ const DETECT_BYTES: usize = 64 << 10;
 const TEXT_BYTES_MAX: usize = 8 << 10;
 /// Longest name of a person, in characters.
 const NAME_CHARS_MAX: usize = 60;
-const BROKEN_OFF: &str = "the file is incomplete: export it again";
+const TRUNCATED: &str = "the file is incomplete: export it again";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ExportMessage {
@@ -243,6 +243,7 @@ impl<'a> Messages<'a> {
         input.by_ref().take(4).read_to_end(&mut start)?;
         detect::refuse_archive(&start)?;
         let mut input = Utf8Reader::new(io::Cursor::new(start).chain(input));
+
         let head = input.peek(DETECT_BYTES)?.to_owned();
         let format = match options.format {
             Some(format) => format,
@@ -286,6 +287,7 @@ fn source<'a, R: Read + 'a>(
     {
         io::BufRead::consume(&mut input, end + 2);
     }
+
     let people = options.people.clone();
     match format {
         ChatFormat::Sms => Box::new(sms::Sms::new(input, &options.me)),
@@ -356,14 +358,14 @@ fn in_one_line(text: &str, skips: &mut Skips) -> String {
 
 /// True for a short text that is already a clean single line, as most messages are.
 fn is_line(text: &[u8]) -> bool {
-    let mut is_behind_space = true;
+    let mut is_after_space = true;
     let mut is_plain = text.len() < TEXT_BYTES_MAX;
     for byte in text {
         let is_space = *byte == b' ';
-        is_plain &= (b' '..0x7f).contains(byte) && !(is_space && is_behind_space);
-        is_behind_space = is_space;
+        is_plain &= (b' '..0x7f).contains(byte) && !(is_space && is_after_space);
+        is_after_space = is_space;
     }
-    is_plain && !is_behind_space
+    is_plain && !is_after_space
 }
 
 /// Collapses a name to one line, truncating it if it is too long. Decomposed letters, as macOS writes them, are

@@ -13,7 +13,7 @@ use std::io::Read;
 pub(super) const NOBODY: &str = "somebody";
 
 pub(super) enum ObjectContent {
-    /// Somebody's words. The name is clean already, the text is not.
+    /// A message from a person. The name has been cleaned, but the text has not.
     Words(ExportMessage),
     /// A system message.
     Notice,

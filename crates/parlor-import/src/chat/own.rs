@@ -64,13 +64,16 @@ impl<R: Read> ParlorMarkdown<R> {
 }
 
 /// Splits a line into name and text, both still escaped.
-fn said(line: &str) -> Option<(&str, &str)> {
+fn split_line(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("**")?.split_once(":** ")
 }
 
 /// True for a document that Parlor wrote.
 pub(super) fn is_document(head: &str) -> bool {
-    head.contains("*conversation `") && head.split(['\n', '\r']).any(|line| said(line).is_some())
+    head.contains("*conversation `")
+        && head
+            .split(['\n', '\r'])
+            .any(|line| split_line(line).is_some())
 }
 
 /// Undoes Markdown's escapes.
@@ -90,11 +93,13 @@ impl<R: Read> FormatReader for ParlorMarkdown<R> {
                 self.thread += u32::from(std::mem::replace(&mut self.has_begun, true));
                 continue;
             }
-            let Some((name, text)) = said(&self.line) else {
+
+            let Some((name, text)) = split_line(&self.line) else {
                 // An aside, or a scene.
                 skips.system += u64::from(self.line.starts_with("> "));
                 continue;
             };
+
             let text = in_one_line(&unescaped(text), skips);
             if text.is_empty() {
                 skips.media += 1;

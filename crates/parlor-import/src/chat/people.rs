@@ -13,7 +13,7 @@ pub struct ChatPeople(Arc<Mutex<NameRegister>>);
 #[derive(Debug, Default)]
 struct NameRegister {
     by_id: HashMap<String, String>,
-    /// How many people have each name, in lower case.
+    /// Maps each lower-case name to the number of people who have it.
     bearers: HashMap<String, u32>,
     names: IndexSet<String>,
     notes: Vec<String>,
@@ -24,7 +24,8 @@ impl ChatPeople {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What the person with this id is called throughout the import: a second Alex is `Alex (2)`.
+    /// Returns the name under which the person with this id appears throughout the import. A second Alex becomes `Alex
+    /// (2)`.
     pub(super) fn name_of(&self, id: &str, name: String) -> String {
         self.note_names([name.as_str()]);
         let mut register = self.register();
@@ -34,6 +35,7 @@ impl ChatPeople {
         if id.is_empty() || register.by_id.len() >= PEOPLE_MAX {
             return name;
         }
+
         let count = register.bearers.entry(name.to_lowercase()).or_default();
         *count += 1;
         let mut own = name;
@@ -56,7 +58,7 @@ impl ChatPeople {
         }
     }
 
-    /// Every name that was met: also user names, and those of people who never write.
+    /// Returns every name seen so far, including user names and the names of people who never write.
     pub fn names(&self) -> Vec<String> {
         self.register().names.iter().cloned().collect()
     }

@@ -48,10 +48,12 @@ impl WhatsAppPhrases {
                 _ => notices.push(phrase),
             }
         }
+
         phrases.beginnings = vec![false; BEGINNINGS];
         for said in &phrases.said {
             phrases.beginnings[beginning(said)] = true;
         }
+
         let mut finder = AhoCorasick::builder();
         finder.ascii_case_insensitive(true);
         phrases.notices = finder.build(notices).ok();
@@ -112,12 +114,12 @@ pub(super) fn words(text: &str) -> &str {
     }
     // The caption comes before the app's placeholder for the picture.
     if let Some(at) = text.rfind(MARK).filter(|at| *at > 0)
-        && is_said(&text[at..])
+        && is_placeholder(&text[at..])
     {
         let caption = text[..at].trim_end_matches(|c: char| is_space_or_mark(c) || c == '•');
         return if is_document(caption) { "" } else { caption };
     }
-    if text.starts_with(MARK) || is_said(text) || is_place(text) {
+    if text.starts_with(MARK) || is_placeholder(text) || is_place(text) {
         return "";
     }
     text
@@ -192,7 +194,7 @@ fn ends_as_file(text: &str) -> bool {
     })
 }
 
-fn is_said(text: &str) -> bool {
+fn is_placeholder(text: &str) -> bool {
     let text = text.trim_start_matches(is_space_or_mark);
     text.len() < PHRASE_BYTES_MAX
         && PHRASES.beginnings[beginning(text)]
@@ -221,7 +223,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_program_says_is_nobodys() {
+    fn text_generated_by_whatsapp_is_dropped() {
         for text in [
             "This message was deleted",
             "This message was deleted.",
@@ -248,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn what_people_say_stays() {
+    fn text_written_by_people_is_kept() {
         for text in [
             "I deleted this message because it was wrong",
             "see report.pdf (final version)",
@@ -266,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn captions_and_edited_words_stay_without_the_remark() {
+    fn captions_and_edited_messages_are_kept_without_the_remark() {
         for (text, right) in [
             ("See you at 7 <This message was edited>", "See you at 7"),
             ("Bis 7 <Diese Nachricht wurde bearbeitet.>", "Bis 7"),
@@ -285,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn notices_are_told_from_names() {
+    fn notices_are_distinguished_from_names() {
         for notice in [
             "Ana created group \"Ski",
             "Ana a créé le groupe « Ski ",

@@ -11,11 +11,11 @@ use std::collections::{HashMap, HashSet};
 use std::io::Read;
 
 /// How many lines are examined to detect this format and its speakers.
-const LOOKED_AT: usize = 200;
+const SAMPLE_LINES: usize = 200;
 /// If one of these comes before the colon, the text is a sentence with a colon, not a name.
 const NOT_IN_NAMES: [char; 10] = ['!', '?', '"', ',', ';', ':', '\t', '“', '”', '。'];
 /// Text that precedes a colon this many times counts as a name, even if it looks like a sentence.
-const SAID_OFTEN: usize = 3;
+const NAME_OCCURRENCES_MIN: usize = 3;
 /// Titles and suffixes written with a dot next to a name, in lower case. Single letters also count.
 const TITLES: &str = " adm arch arq av avv br brig capt cmdr co col comm cpl dhr dipl doc dott dr dra drs d-r ed eng \
     esq fr frl gen gov hon hr inc ing insp ir jr jun kand lic lt ltd mag maj md med mevr mgr mlle mme mr mrs ms mstr mt \
@@ -58,6 +58,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
                 }
                 continue;
             }
+
             let Some((name, text)) = split(&self.line, &self.unusual) else {
                 match &mut self.open {
                     Some(open) if open.text.len() < TEXT_BYTES_MAX => {
@@ -72,6 +73,7 @@ impl<R: Read> FormatReader for PlainReader<R> {
                 }
                 continue;
             };
+
             let message = ExportMessage {
                 thread: self.thread,
                 from: clean_name(name),
@@ -124,8 +126,8 @@ pub fn written_name(name: &str) -> String {
 /// Splits a line at the first colon that is full-width or followed by a space.
 fn halves(line: &str) -> Option<(&str, &str)> {
     let is_colon = |(at, c): &(usize, char)| {
-        let behind = line[at + c.len_utf8()..].chars().next();
-        *c == '：' || *c == ':' && behind.is_some_and(char::is_whitespace)
+        let after = line[at + c.len_utf8()..].chars().next();
+        *c == '：' || *c == ':' && after.is_some_and(char::is_whitespace)
     };
     let (at, c) = line.char_indices().find(is_colon)?;
     Some((line[..at].trim(), &line[at + c.len_utf8()..]))
@@ -162,7 +164,7 @@ fn can_be_name(name: &str) -> bool {
 
 /// A word without a dot, an initial or a title: `J.R.`, `Dr.`
 fn has_good_dots(word: &str) -> bool {
-    let Some((before, behind)) = word.split_once('.') else {
+    let Some((before, after)) = word.split_once('.') else {
         return true;
     };
     let is_short = |part: &str| {
@@ -170,7 +172,7 @@ fn has_good_dots(word: &str) -> bool {
         letters == 1 || is_title(part)
     };
     // "Dr.Okoro": the last part is the name itself.
-    let mut between = behind.rsplit('.').skip(1);
+    let mut between = after.rsplit('.').skip(1);
     is_short(before) && between.all(|part| part.is_empty() || is_short(part))
 }
 
@@ -182,7 +184,9 @@ fn unusual_names(head: &str) -> HashSet<String> {
             *often.entry(name).or_default() += 1;
         }
     }
-    let often = often.into_iter().filter(|(_, count)| *count >= SAID_OFTEN);
+    let often = often
+        .into_iter()
+        .filter(|(_, count)| *count >= NAME_OCCURRENCES_MIN);
     often.map(|(name, _)| name.to_owned()).collect()
 }
 
@@ -192,7 +196,7 @@ pub(super) fn looks_plain(head: &str) -> bool {
     let lines = || {
         head.split(['\n', '\r'])
             .filter(|line| !line.trim().is_empty())
-            .take(LOOKED_AT)
+            .take(SAMPLE_LINES)
     };
     let all = lines().count();
     let messages = lines().filter_map(|line| split(line, &unusual));
@@ -239,14 +243,14 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_is_there_often_is_one() {
+    fn an_unusual_name_is_accepted_if_it_occurs_often() {
         let text = "Who? Me: hi\nAnn: hello\nWho? Me: tea\nAnn: yes\nWho? Me: ok\n";
         assert!(unusual_names(text).contains("Who? Me"));
         assert!(looks_plain(text));
     }
 
     #[test]
-    fn what_can_not_be_read_again_is_written_plainly() {
+    fn a_name_that_would_not_parse_is_written_without_punctuation() {
         assert_eq!(written_name("Ski: 2024"), "Ski 2024");
         assert_eq!(written_name("[x]"), "x]");
         assert_eq!(written_name("?!"), "somebody");

@@ -41,6 +41,7 @@ impl Pseudonyms {
         let mut fresh = (0..)
             .map(made_up)
             .filter(|name| !taken.contains(&name.to_lowercase()));
+
         let mut by_part = HashMap::new();
         let mut patterns = Vec::new();
         let mut by_pattern = Vec::new();
@@ -54,7 +55,7 @@ impl Pseudonyms {
             };
             // A single letter in message text is not treated as a name.
             let is_distinctive = part.chars().nth(1).is_some() || part.contains(is_wide);
-            // Nor is the number that tells namesakes apart.
+            // Neither is the number that distinguishes people with the same name.
             let is_count = part.parse::<u8>().is_ok();
             if is_distinctive && !is_count && !WORDS.contains(&lower.as_str()) {
                 let mut forms = vec![part.to_owned(), lower.clone(), part.to_uppercase()];
@@ -65,6 +66,7 @@ impl Pseudonyms {
             }
             by_part.insert(lower, name);
         }
+
         // Without patterns, or with more than can be searched at once, nothing is found.
         let finder = AhoCorasickBuilder::new()
             .match_kind(MatchKind::LeftmostLongest)
@@ -103,9 +105,9 @@ impl Pseudonyms {
         for found in finder.find_iter(text) {
             let word = &text[found.range()];
             let before = text[..found.start()].chars().next_back();
-            let behind = text[found.end()..].chars().next();
+            let after = text[found.end()..].chars().next();
             let inside = |c: Option<char>| c.is_some_and(char::is_alphanumeric);
-            if !word.contains(is_wide) && (inside(before) || inside(behind)) {
+            if !word.contains(is_wide) && (inside(before) || inside(after)) {
                 continue;
             }
             out.push_str(&text[from..found.start()]);
@@ -172,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_has_the_same_stand_in_everywhere() {
+    fn a_name_has_the_same_pseudonym_everywhere() {
         let names = some();
         let ross = names.name("Ross Geller");
         let monica = names.name("Monica Geller");

@@ -98,12 +98,12 @@ fn has_digit(word: &str) -> bool {
 /// Drops the words of a street around its number: `12 Old Mill Road`, `Lange Gasse 7`, `12 rue X`.
 fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
     let is_name = |at: &usize| words[*at].starts_with(char::is_uppercase);
-    let behind = words.len().min(number + 1 + STREET_WORDS_MAX);
-    if let Some(end) = (number + 1..behind).find(|at| is_street(words[*at])) {
+    let limit = words.len().min(number + 1 + STREET_WORDS_MAX);
+    if let Some(end) = (number + 1..limit).find(|at| is_street(words[*at])) {
         // "12 Old Mill Road" or "12 rue Mozart": the capitalised name is in between or follows.
         let is_first = end == number + 1;
         let last = if is_first {
-            (end + 1..behind).take_while(is_name).last().unwrap_or(end)
+            (end + 1..limit).take_while(is_name).last().unwrap_or(end)
         } else {
             end
         };
@@ -111,6 +111,7 @@ fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
             drops[number..=last].fill(true);
         }
     }
+
     let before = number.saturating_sub(2);
     if let Some(start) = (before..number).rev().find(|at| is_street(words[*at])) {
         let is_word = STREETS.contains(&bare(words[start]).as_str());
@@ -118,6 +119,7 @@ fn drop_street(words: &[&str], number: usize, drops: &mut [bool]) {
         let first = start - usize::from(with_name);
         drops[first..=number].fill(true);
     }
+
     // "10115 Berlin": the town after a postal code.
     let digits = words[number].chars().filter(|c| c.is_ascii_digit()).count();
     let is_code = (4..=6).contains(&digits) && bare(words[number]).len() == digits;
@@ -163,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_links_and_addresses_are_gone() {
+    fn numbers_links_and_addresses_are_removed() {
         for (text, right) in [
             ("call me at +49 170 1234567 tonight", "call me at tonight"),
             ("my card is 4111 1111 1111 1111, ok?", "my card is ok?"),

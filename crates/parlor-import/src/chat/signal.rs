@@ -116,6 +116,7 @@ impl JsonFormat for Signal {
             self.people.extend(name.map(|name| (recipient.id.0, name)));
             return Ok(ObjectContent::Nothing);
         }
+
         if let Some(RichText(sender)) = raw.sender {
             let from = if sender == "Me" { &self.me } else { &sender };
             return Ok(ObjectContent::Words(ExportMessage {
@@ -125,6 +126,7 @@ impl JsonFormat for Signal {
                 at: moment(&raw.date.0),
             }));
         }
+
         let Some(item) = raw.chat_item else {
             return Ok(ObjectContent::Nothing);
         };
@@ -135,7 +137,7 @@ impl JsonFormat for Signal {
         let name = name_or(self.people.get(&author).unwrap_or(&author), &author);
         Ok(ObjectContent::Words(ExportMessage {
             thread: self.threads.number(item.chat_id.0),
-            // Ids are counted anew in each file.
+            // Ids are unique only within one file, so the name is part of the key.
             from: self.known.name_of(&format!("{author} {name}"), name),
             text: message.text.body.0,
             at: from_milliseconds(&item.date_sent.0),

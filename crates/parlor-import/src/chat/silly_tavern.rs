@@ -59,6 +59,7 @@ impl JsonFormat for SillyTavern {
             }
             return Ok(ObjectContent::Nothing);
         };
+
         if raw.is_system {
             return Ok(ObjectContent::Notice);
         }
@@ -97,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_its_dates_are_read() {
+    fn every_date_format_is_parsed() {
         for (text, right) in [
             ("June 5, 2024 3:12pm", "2024-06-05 15:12:00"),
             ("2024-6-5 @15h 12m 7s 123ms", "2024-06-05 15:12:07"),

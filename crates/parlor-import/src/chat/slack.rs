@@ -66,7 +66,7 @@ impl Slack {
         let mut plain = String::with_capacity(text.len());
         let mut rest = text;
         while let Some((before, inside)) = rest.split_once('<') {
-            let Some((link, behind)) = inside.split_once('>') else {
+            let Some((link, after)) = inside.split_once('>') else {
                 break;
             };
             plain.push_str(before);
@@ -82,7 +82,7 @@ impl Slack {
                 Some(b'!') => plain.push_str(&target.replacen('!', "@", 1)),
                 _ => plain.push_str(if label.is_empty() { target } else { label }),
             }
-            rest = behind;
+            rest = after;
         }
         plain.push_str(rest);
         plain
@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn marks_become_words() {
+    fn markup_is_converted_to_plain_text() {
         let names = HashMap::from([("U1".to_owned(), "Ann".to_owned())]);
         let slack = Slack::new(names, ChatPeople::default());
         for (text, right) in [

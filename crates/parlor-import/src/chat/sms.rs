@@ -3,7 +3,7 @@
 use super::date::digit;
 use super::input::{BoundedReader, markup_reader};
 use super::objects::{NOBODY, from_milliseconds};
-use super::{BROKEN_OFF, ExportMessage, FormatReader, ImportError, Skips, clean_name, in_one_line};
+use super::{ExportMessage, FormatReader, ImportError, Skips, TRUNCATED, clean_name, in_one_line};
 use crate::markup::unescaped;
 use parlor_model::encoding::Utf8Reader;
 use quick_xml::Reader;
@@ -81,6 +81,7 @@ impl Contacts {
             let is_named = !name.is_empty() && name == known.name;
             is_named || is_spelling && (name.is_empty() || known.name.is_empty())
         };
+
         if let Some(index) = same.iter().find(is_same) {
             let known = &mut self.known[*index as usize];
             if known.name.is_empty() {
@@ -88,6 +89,7 @@ impl Contacts {
             }
             return *index;
         }
+
         let index = u32::try_from(self.known.len()).unwrap_or(u32::MAX);
         if self.known.len() < THREADS_MAX {
             same.push(index);
@@ -193,6 +195,7 @@ impl<R: Read> Sms<R> {
         let name = if is_group { "" } else { get("contact_name") };
         let addresses = get("address").split('~');
         let mut people: Vec<u32> = addresses.map(|one| self.contacts.find(one, name)).collect();
+
         let from = match &mms.sender {
             _ if sent => self.me.clone(),
             Some(sender) if is_group => {
@@ -201,6 +204,7 @@ impl<R: Read> Sms<R> {
             }
             _ => self.contacts.name(*people.first()?),
         };
+
         people.sort_unstable();
         people.dedup();
         self.message(people, from, &mms.text, &mms.attributes, skips)
@@ -219,6 +223,7 @@ impl<R: Read> Sms<R> {
             skips.media += 1;
             return None;
         }
+
         let next = self.threads.len() as u32;
         let thread = match self.threads.get(&people) {
             Some(thread) => *thread,
@@ -253,6 +258,7 @@ impl<R: Read> Sms<R> {
                 return Err(self.fault(format!("malformed XML: {error}")));
             }
         };
+
         let message = match event {
             Event::Start(element) => {
                 self.started = true;
@@ -279,10 +285,11 @@ impl<R: Read> Sms<R> {
                 self.has_ended = true;
                 None
             }
-            Event::Eof => return Err(self.fault(BROKEN_OFF)),
+            Event::Eof => return Err(self.fault(TRUNCATED)),
             // A document type may define entities; none is ever looked up.
             _ => None,
         };
+
         self.buffer = buffer;
         Ok(message)
     }

@@ -29,7 +29,7 @@ pub(super) struct WhatsApp<R> {
     /// Messages buffered until the dates reveal whether the day or the month comes first.
     waiting: VecDeque<PendingMessage>,
     guess: DateOrderGuess,
-    /// `None` until the first messages were looked at.
+    /// `None` until enough messages have been read to choose an order.
     order: Option<DateOrder>,
 }
 
@@ -52,7 +52,7 @@ enum SenderKind {
     Nobody,
 }
 
-/// How a message begins; within a file all do so alike.
+/// How a message begins. All messages in one file use the same style.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct MessageStyle {
     bracket: StampDelimiter,
@@ -108,8 +108,8 @@ impl<'a> MessageHead<'a> {
     /// The sender and the text; `None` for a system message.
     fn message(&self) -> Option<(&'a str, &'a str)> {
         let (at, _) = self.rest.match_indices(':').find(|(at, _)| {
-            let behind = self.rest[at + 1..].chars().next();
-            behind.is_none_or(is_space_or_mark)
+            let after = self.rest[at + 1..].chars().next();
+            after.is_none_or(is_space_or_mark)
         })?;
         let name = &self.rest[..at];
         let is_name = name.chars().nth(NAME_CHARS_MAX + 10).is_none();
@@ -123,12 +123,13 @@ fn end_of_stamp(head: &str) -> Option<(usize, usize, StampDelimiter)> {
     if let Some(at) = dash.filter(|at| !head[..*at].contains(": ")) {
         return Some((at + 1, 1, StampDelimiter::Dash));
     }
+
     let mut colon = None;
     let mut before = ' ';
     let mut chars = head.char_indices().peekable();
     while let Some((at, c)) = chars.next() {
-        let behind = chars.peek().map_or(' ', |(_, c)| *c);
-        let is_apart = is_space_or_mark(behind);
+        let after = chars.peek().map_or(' ', |(_, c)| *c);
+        let is_apart = is_space_or_mark(after);
         if matches!(c, '-' | '–' | '—' | '‑' | '−') && is_apart && before.is_whitespace() {
             // "31/12/13 23:59:58: Ann: back - at last"
             return Some(colon.unwrap_or((at, c.len_utf8(), StampDelimiter::Dash)));
@@ -176,6 +177,7 @@ impl<R: Read> WhatsApp<R> {
                 append_line(&mut self.open, &self.line, self.lines.line, skips);
                 continue;
             };
+
             self.style = style;
             self.guess.see(&head.stamp);
             let next = head.message().and_then(|(name, text)| {
@@ -188,6 +190,7 @@ impl<R: Read> WhatsApp<R> {
             if next.is_none() {
                 skips.system += 1;
             }
+
             if let Some(done) = std::mem::replace(&mut self.open, next) {
                 return Ok(Some(done));
             }
@@ -247,6 +250,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
             Some(order) => order,
             None => self.look_ahead(skips)?,
         };
+
         loop {
             let pending = match self.waiting.pop_front() {
                 Some(pending) => pending,
@@ -264,6 +268,7 @@ impl<R: Read> FormatReader for WhatsApp<R> {
             } else {
                 &pending.text
             };
+
             let text = in_one_line(words(text), skips);
             if text.is_empty() || pending.from.is_empty() {
                 skips.media += 1;

@@ -52,7 +52,7 @@ const AROUND: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
 ];
 
-/// Where in a table the follows are.
+/// Describes which rows and columns of a table hold the follows.
 pub(super) struct ColumnLayout {
     /// The first data row.
     pub(super) first: usize,
@@ -63,14 +63,15 @@ pub(super) struct ColumnLayout {
     pub(super) ends: [String; 2],
     /// How many cells a row has.
     pub(super) width: usize,
-    /// A row that begins with `#name` is a tie, not a comment.
+    /// If true, a row that begins with `#name` is a tie rather than a comment.
     pub(super) may_have_hashtags: bool,
-    /// What was guessed.
+    /// A note for the user about what had to be guessed.
     pub(super) note: Option<&'static str>,
 }
 
 impl ColumnLayout {
-    /// `top` are the table's first rows. With `has_size_row` the first is no tie, as in Matrix Market.
+    /// Finds the layout from `top`, the table's first rows. With `has_size_row`, the first row holds the matrix size
+    /// instead of a tie, as in Matrix Market.
     pub(super) fn find(
         table: &TableText<'_>,
         top: &[StringRecord],
@@ -84,6 +85,7 @@ impl ColumnLayout {
         if has_row_names {
             top[first] = std::iter::once("").chain(&top[first]).collect();
         }
+
         let is_sure = has_row_names || options.headings == Some(true);
         if may_have_headings
             && let Some(mut layout) = Self::with_headings(&top, first, options, is_sure)?
@@ -91,6 +93,7 @@ impl ColumnLayout {
             layout.note = has_row_names.then_some("the headings are one cell short, so the first column is read as R's row names: set 'columns' if it is not");
             return Ok(layout);
         }
+
         let first = first + usize::from(has_size_row);
         let row = top.get(first).cloned().unwrap_or_default();
         let columns = match &options.columns {
@@ -98,9 +101,10 @@ impl ColumnLayout {
             None if has_size_row || row.len() < 3 => [0, 1],
             None => {
                 let rows = table.trimmed().filter(|row| !is_blank(row));
-                like_columns(&Vec::from_iter(rows.take(COMPARED_ROWS_MAX)))
+                guess_columns(&Vec::from_iter(rows.take(COMPARED_ROWS_MAX)))
             }
         };
+
         let is_guessed = options.columns.is_none() && !has_size_row && row.len() > 2;
         Ok(Self {
             first,
@@ -114,7 +118,8 @@ impl ColumnLayout {
         })
     }
 
-    /// `None` if there seem to be no headings. With `is_sure`, the row `first` has them unless a later one does.
+    /// Returns `None` if there seem to be no headings. With `is_sure`, row `first` is taken as the headings unless a
+    /// later row has recognised ones.
     fn with_headings(
         top: &[StringRecord],
         first: usize,
@@ -142,6 +147,7 @@ impl ColumnLayout {
                 };
                 Some((number, columns?))
             });
+
         let number = known.map_or(first, |(number, _)| number);
         let Some(row) = top
             .get(number)
@@ -149,6 +155,7 @@ impl ColumnLayout {
         else {
             return Ok(None);
         };
+
         let columns = match (choice, known) {
             (Some(choice), _) => chosen(choice, row)?,
             (None, Some((_, columns))) => columns,
@@ -157,7 +164,7 @@ impl ColumnLayout {
         Ok(Some(Self::under(number, row, columns)))
     }
 
-    /// These columns, under the headings in the row with this number.
+    /// Returns the layout for `columns` below the headings in row `number`.
     pub(super) fn under(number: usize, headings: &StringRecord, columns: [usize; 2]) -> Self {
         Self {
             first: number + 1,
@@ -216,7 +223,7 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
 
 /// Picks the columns under unrecognized headings. There must be exactly two candidates.
 fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 2], String> {
-    let is_name = |column: &usize| !is_aside(&word(&headings[*column]));
+    let is_name = |column: &usize| !is_metadata(&word(&headings[*column]));
     let mut names: Vec<usize> = (0..headings.len()).filter(is_name).collect();
     if names.len() > 2 {
         let is_word = |cell: &str| !is_number(cell) && !is_time(cell);
@@ -236,7 +243,7 @@ fn word(heading: &str) -> String {
     letters.flat_map(char::to_lowercase).collect()
 }
 
-/// A heading without the words that only say that it is an account.
+/// Strips the words that only say that a column holds accounts, such as "user" and "id", from a heading.
 fn core(heading: &str) -> String {
     let mut core = word(heading);
     let shorter = |core: &str| {
@@ -275,7 +282,7 @@ pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
 }
 
 /// Whether a heading names one of a table's other usual columns.
-fn is_aside(word: &str) -> bool {
+fn is_metadata(word: &str) -> bool {
     matches!(
         word,
         "" | "id"
@@ -311,7 +318,8 @@ fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
         has_cells && column(*place).all(is_number) && !is_number(&row[*place])
     };
     let above_numbers: Vec<usize> = (0..row.len()).filter(is_above_numbers).collect();
-    let is_known = |place: usize| is_aside(&word(&row[place]));
+
+    let is_known = |place: usize| is_metadata(&word(&row[place]));
     let is_long = |place: usize| row[place].len() > 3;
     // pandas numbers the columns that have no names.
     let corner = usize::from(row.get(0) == Some(""));
@@ -324,6 +332,7 @@ fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let is_above_times = (0..row.len()).any(|place| {
         column(place).next().is_some() && column(place).all(is_time) && !is_time(&row[place])
     });
+
     !body.is_empty()
         && row.len() > 1
         && (is_numbered
@@ -345,12 +354,13 @@ fn is_time(cell: &str) -> bool {
         && (cell.contains(':') || cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2)
 }
 
-/// Without headings: the first two columns, unless the first holds times or line numbers.
-fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
+/// Guesses the columns of a table without headings: the first two, unless the first holds times or line numbers.
+fn guess_columns(rows: &[StringRecord]) -> [usize; 2] {
     let width = rows.iter().map(StringRecord::len).min().unwrap_or(0);
     if width < 3 {
         return [0, 1];
     }
+
     let column = |place: usize| rows.iter().map(move |row| &row[place]);
     let times = (0..width)
         .take_while(|place| column(*place).all(is_time))
@@ -358,6 +368,7 @@ fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
     if times > 0 && times + 2 <= width {
         return [times, times + 1];
     }
+
     // Two columns of accounts have many of them in common.
     let overlap = |place: usize| {
         let [one, next] = [place, place + 1].map(|place| column(place).collect::<HashSet<_>>());
@@ -368,12 +379,12 @@ fn like_columns(rows: &[StringRecord]) -> [usize; 2] {
             .filter_map(|cell| cell.parse().ok())
             .fold(0.0, f64::max)
     };
-    let is_first_aside = match [0, 1, 2].map(|place| column(place).all(is_number)) {
+    let is_first_metadata = match [0, 1, 2].map(|place| column(place).all(is_number)) {
         [true, false, false] => true,
         [true, true, true] => overlap(1) > (2.0 * overlap(0)).max(0.2) && largest(0) > largest(1),
         _ => false,
     };
-    if is_first_aside { [1, 2] } else { [0, 1] }
+    if is_first_metadata { [1, 2] } else { [0, 1] }
 }
 
 pub(super) fn is_blank(row: &StringRecord) -> bool {

@@ -5,7 +5,7 @@ pub(super) struct Declared {
     pub(super) is_undirected: bool,
     /// The two columns number different things, such as people and events.
     pub(super) is_bipartite: bool,
-    /// For Matrix Market, whose first row is no tie: how many rows the matrix has.
+    /// The number of rows that a Matrix Market file declares. Its first row holds the size, not a tie.
     pub(super) size: Option<u32>,
 }
 
@@ -20,11 +20,13 @@ impl Declared {
         while let Some(line) = lines.next_if(|line| line.starts_with(['#', '%'])) {
             comments += &line.to_lowercase();
         }
+
         let words = || {
             comments
                 .split(|c: char| !c.is_alphanumeric())
                 .filter(|word| !word.is_empty())
         };
+
         let mut declared = Self::default();
         match words().next() {
             Some("matrixmarket") => {

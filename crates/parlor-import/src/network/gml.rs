@@ -44,6 +44,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
     let mut open: Vec<&str> = Vec::new();
     let mut item = GmlItem::default();
     let mut is_directed = false;
+
     while let Some(token) = next_token(&mut text) {
         let key = match token {
             GmlToken::Close => {
@@ -66,6 +67,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                 return Err("this is not GML: a value has no key".to_owned());
             }
         };
+
         let value = match next_token(&mut text) {
             Some(GmlToken::Open) if open.len() < DEPTH_MAX => {
                 if open.len() == 1 {
@@ -78,6 +80,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
             Some(GmlToken::Text(value)) => unescaped(value).into_owned(),
             _ => return Err(format!("the key '{key}' has no value")),
         };
+
         match (open.as_slice(), key) {
             (["graph"], "directed") => is_directed = value == "1",
             ([_, _], "id") => item.id = Some(value),
@@ -87,6 +90,7 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
             _ => {}
         }
     }
+
     if !open.is_empty() {
         return Err("it ends in the middle of a list".to_owned());
     }

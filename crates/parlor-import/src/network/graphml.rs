@@ -21,6 +21,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut is_graph = false;
     let mut is_mutual = false;
     let mut is_gexf = false;
+
     loop {
         let event = reader.read_event().map_err(|error| {
             let before = text.bytes().take(reader.error_position() as usize);
@@ -79,6 +80,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             _ => {}
         }
     }
+
     if !is_graph {
         return Err("this is XML, but not GraphML or GEXF".to_owned());
     }

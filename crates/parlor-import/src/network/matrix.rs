@@ -6,7 +6,7 @@ use super::rows::TableText;
 use csv::StringRecord;
 use std::collections::HashSet;
 
-/// A square of numbers with more columns than this is no list of ties.
+/// A square table of numbers with more columns than this is taken as a matrix rather than a list of ties.
 const LIST_COLUMNS_MAX: usize = 5;
 
 pub(super) struct MatrixLayout {
@@ -16,7 +16,7 @@ pub(super) struct MatrixLayout {
     has_row_names: bool,
 }
 
-/// Whether a cell stands for a tie; `None` if no matrix has such a cell.
+/// Whether a cell stands for a tie. Returns `None` if the cell cannot be part of a matrix.
 fn tie(cell: &str) -> Option<bool> {
     match cell.trim() {
         "" | "0" | "False" | "FALSE" | "false" => Some(false),
@@ -41,6 +41,7 @@ impl MatrixLayout {
         if width < 3 || body.len() < 2 || !body.iter().all(fits) {
             return None;
         }
+
         // R leaves out the corner above the rows' names.
         let corner = (first.len() + 1)
             .checked_sub(width)
@@ -53,7 +54,7 @@ impl MatrixLayout {
     }
 
     fn with_row_names(headings: Vec<&str>, body: &[&StringRecord]) -> Option<Self> {
-        // R calls the columns of the rows 1, 2, 3 "V1" or "X1", and so on.
+        // If the rows are named 1, 2, 3, R names the columns "V1", "V2", "V3" or "X1", "X2", "X3".
         ["", "V", "X"].into_iter().find_map(|prefix| {
             let names = headings.iter().map(|name| name.strip_prefix(prefix));
             let names: Vec<_> = names.collect::<Option<_>>()?;
@@ -78,6 +79,7 @@ impl MatrixLayout {
             }
             _ => return None,
         };
+
         let body = &top[usize::from(has_headings)..];
         let mut cells = body.iter().copied().flatten();
         let is_binary = cells.clone().all(|cell| matches!(cell, "0" | "1"));
@@ -87,6 +89,7 @@ impl MatrixLayout {
             .all(|(index, row)| row.get(index).and_then(tie) == Some(false));
         let is_matrix = cells.all(|cell| tie(cell).is_some())
             && (is_binary || has_no_loops || width > LIST_COLUMNS_MAX);
+
         let name = |column: usize| {
             if has_headings {
                 top[0][column].to_owned()
@@ -112,6 +115,7 @@ impl MatrixLayout {
             let note = "the numbers are read as a matrix, with accounts from 0: write columns = [1, 2] if each row is a tie";
             graph.notes.push(note.to_owned());
         }
+
         let mut rows = table.rows();
         let mut is_heading = self.has_headings;
         let mut in_order = self.names.iter();
@@ -120,6 +124,7 @@ impl MatrixLayout {
             if is_blank(row) || std::mem::take(&mut is_heading) {
                 continue;
             }
+
             let place = || format!("line {}", line + table.skipped);
             let wrong = |what: String| format!("{} {what}", place());
             let mut cells = row.iter();
@@ -139,6 +144,7 @@ impl MatrixLayout {
                 }
             }
         }
+
         if missing > 0 {
             graph
                 .notes

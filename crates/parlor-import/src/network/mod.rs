@@ -18,14 +18,14 @@ use parlor_model::text::grouped;
 use std::collections::{HashMap, HashSet};
 use unicode_normalization::UnicodeNormalization;
 
-/// Largest population.
+/// Maximum number of accounts in a population.
 pub const ACCOUNTS_MAX: u32 = 1_000_000;
-/// Most follows of any graph.
+/// Maximum number of follows in a graph.
 pub const FOLLOWS_MAX: usize = 20_000_000;
 /// Longest name of an account, in bytes.
 pub(crate) const NAME_BYTES_MAX: usize = 200;
 
-/// What the user says about a file. Whatever is `None` is taken from the file, or else guessed.
+/// The user's settings for reading a file. A value that is `None` is taken from the file, or else guessed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Hash, serde::Serialize)]
 pub struct NetworkOptions {
     pub directed: Option<bool>,
@@ -61,7 +61,7 @@ pub struct EdgeList {
     pub spelling_note: Option<String>,
 }
 
-/// What is shown of a file's ties, so that the user can see whether it was read as meant.
+/// A sample of a file's ties, which lets the user check that the file was read as intended.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct TieSample {
     has_mutual: bool,
@@ -105,6 +105,7 @@ impl EdgeList {
         } else {
             graph = table::read(text, options)?;
         }
+
         if graph.ends.is_none() && (options.columns.is_some() || options.headings.is_some()) {
             return Err(
                 "it is no table, so 'columns' and 'headings' have no effect: take them out"
@@ -119,7 +120,7 @@ impl EdgeList {
         graph.finish()
     }
 
-    /// Which way its ties go: `254 undirected ties`.
+    /// Describes the direction of the ties: `254 undirected ties`.
     pub fn direction(&self) -> String {
         match (self.ties.has_mutual, self.ties.has_one_way) {
             (true, false) => format!("{} undirected ties", grouped(self.follows.len() / 2)),
@@ -178,6 +179,7 @@ impl GraphBuilder {
         if name.len() > NAME_BYTES_MAX {
             return Err(format!("has a name of more than {NAME_BYTES_MAX} bytes"));
         }
+
         let place = match self.names.get_index_of(name) {
             Some(place) => place,
             None => self.names.insert_full(composed(name)).0,
@@ -202,12 +204,14 @@ impl GraphBuilder {
             *count += 1;
             return Ok(());
         }
+
         let is_mutual = self.directed.map_or(is_mutual, |directed| !directed);
         self.ties.add(
             &self.names[follower as usize],
             &self.names[followed as usize],
             is_mutual,
         );
+
         if self.follows.len() + usize::from(is_mutual) >= FOLLOWS_MAX {
             return Err(format!(
                 "makes more than {FOLLOWS_MAX} follows, which is the limit"
@@ -247,10 +251,12 @@ impl GraphBuilder {
         if self.follows.is_empty() {
             return Err("nobody in it follows anybody".to_owned());
         }
+
         let count = self.follows.len();
         self.follows.sort_unstable();
         self.follows.dedup();
-        let again = count - self.follows.len();
+        let duplicates = count - self.follows.len();
+
         if let Some((place, count)) = &self.loops {
             let who = match count {
                 1 => "somebody follows",
@@ -260,10 +266,14 @@ impl GraphBuilder {
             let note = format!("{who} themselves ({count}, the first in {place}): left out");
             self.notes.push(note);
         }
-        if again > 0 {
-            let note = format!("{} follows are duplicates, and count once", grouped(again));
+        if duplicates > 0 {
+            let note = format!(
+                "{} follows are duplicates, and count once",
+                grouped(duplicates)
+            );
             self.notes.push(note);
         }
+
         let spelling_note = self.names_alike().map(|(one, other)| {
             format!("'{one}' and '{other}' are two accounts: spell them alike if they are one")
         });
@@ -330,6 +340,7 @@ impl Nodes {
             let note = "some labels are missing or repeated, so accounts are called by their ids";
             graph.notes.push(note.to_owned());
         }
+
         let mut places = HashMap::with_capacity(self.listed.len());
         for (id, label) in self.listed {
             let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);

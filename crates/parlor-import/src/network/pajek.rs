@@ -25,10 +25,11 @@ pub(super) fn is_pajek(text: &str) -> bool {
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let end = if text.contains('\n') { '\n' } else { '\r' };
     let mut part = PajekSection::Others;
-    // The vertices as they are listed, until the first ties; and the number that their heading gives.
+    // The vertices listed before the first ties, and the count from their heading.
     let mut nodes = Some(Nodes::default());
     let mut count = 0;
     let mut places: HashMap<String, u32> = HashMap::new();
+
     for (number, line) in (1..).zip(text.split(end)) {
         let line = line.trim();
         let wrong = |what: String| format!("line {number} {what}");
@@ -48,10 +49,11 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             } else if matches!(part, PajekSection::Ties { .. })
                 && let Some(nodes) = nodes.take()
             {
-                places = all(nodes, count).places(graph)?;
+                places = with_implicit_vertices(nodes, count).places(graph)?;
             }
             continue;
         }
+
         match (part, &mut nodes) {
             (PajekSection::Vertices, Some(nodes)) => {
                 let (id, label) = vertex(line);
@@ -116,7 +118,7 @@ fn vertex(line: &str) -> (&str, Option<String>) {
 }
 
 /// Vertices need not be listed: their count is enough.
-fn all(mut nodes: Nodes, count: usize) -> Nodes {
+fn with_implicit_vertices(mut nodes: Nodes, count: usize) -> Nodes {
     if nodes.listed.is_empty() {
         for id in 1..=count {
             nodes.add(&id.to_string(), None);

@@ -5,11 +5,11 @@ use std::borrow::Cow;
 use std::str::Split;
 
 /// How many rows are sampled to detect the separator and the columns.
-pub(super) const LOOKED_AT: usize = 100;
+pub(super) const SAMPLE_ROWS: usize = 100;
 /// Possible column separators, starting with the one least likely to occur in a name.
 const SEPARATORS: [char; 4] = ['\t', ';', '|', ','];
 
-/// A table's text, which can be gone through several times.
+/// A table's text, whose rows can be iterated more than once.
 pub(super) struct TableText<'a> {
     text: &'a str,
     separator: Option<char>,
@@ -75,6 +75,7 @@ fn without_preamble(text: &str) -> (&str, u64) {
         line.starts_with("sep=") || line.starts_with("\"sep=") || line.starts_with("```")
     };
     let end = text.find(['\n', '\r']).unwrap_or(text.len());
+
     if is_no_row(&text[..end]) {
         (text[end..].trim_start_matches(['\n', '\r']), 1)
     } else {
@@ -88,7 +89,8 @@ fn separator(text: &str) -> Option<char> {
         .split(['\n', '\r'])
         .map(|line| without_attributes(line.trim()))
         .filter(|line| !is_remark(line));
-    let lines: Vec<&str> = lines.take(LOOKED_AT).collect();
+    let lines: Vec<&str> = lines.take(SAMPLE_ROWS).collect();
+
     let splits = |line: &&&str, separator: char| {
         let mut is_quoted = false;
         line.chars().any(|c| {
@@ -101,6 +103,7 @@ fn separator(text: &str) -> Option<char> {
         let with = lines.iter().filter(|line| splits(line, *separator)).count();
         with > 0 && with * 4 >= lines.len() * 3
     };
+
     let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
     let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
     match SEPARATORS.into_iter().find(has) {
@@ -181,6 +184,7 @@ impl<'a> Rows<'a> {
         {
             return false;
         }
+
         if self.row.len() != self.width {
             return true;
         }
@@ -214,6 +218,7 @@ impl<'a> Rows<'a> {
                     *line
                 }
             };
+
             if self.row.is_empty() || self.is_comment(line) {
                 continue;
             }

@@ -3,14 +3,15 @@
 use super::columns::{ColumnLayout, is_blank, is_number};
 use super::comments::Declared;
 use super::matrix::MatrixLayout;
-use super::rows::{LOOKED_AT, TableText, with_line_feeds};
+use super::rows::{SAMPLE_ROWS, TableText, with_line_feeds};
 use super::{GraphBuilder, NetworkOptions};
 
 pub(super) fn read(text: &str, options: &NetworkOptions) -> Result<GraphBuilder, String> {
     let text = with_line_feeds(text);
     let declared = Declared::above(&text)?;
     let table = TableText::new(&text);
-    let top: Vec<_> = table.trimmed().take(LOOKED_AT).collect();
+    let top: Vec<_> = table.trimmed().take(SAMPLE_ROWS).collect();
+
     let mut graph = GraphBuilder::new(options);
     if options.columns.is_none()
         && declared.size.is_none()
@@ -25,10 +26,11 @@ pub(super) fn read(text: &str, options: &NetworkOptions) -> Result<GraphBuilder,
         matrix.read(&table, declared.is_undirected, &mut graph)?;
         return Ok(graph);
     }
+
     let mut layout = ColumnLayout::find(&table, &top, options, declared.size.is_some())?;
     read_pairs(&table, &layout, &declared, &mut graph)?;
     if let Some(size) = declared.size {
-        // Those without a tie are in no row.
+        // Accounts without ties appear in no row, so add them here.
         for number in 1..=size {
             graph
                 .account(&number.to_string())
@@ -73,6 +75,7 @@ fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
     {
         return None;
     }
+
     let mut ties = vec![0; graph.names.len()];
     for (one, other) in rest {
         ties[*one as usize] += 1;
@@ -96,6 +99,7 @@ fn read_pairs(
         let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
         graph.notes.push(note.to_owned());
     }
+
     let mut rows = table.rows();
     rows.width = layout.width;
     if layout.may_have_hashtags {
@@ -106,6 +110,7 @@ fn read_pairs(
         if number <= layout.first || is_blank(row) {
             continue;
         }
+
         let place = || format!("line {}", line + table.skipped);
         let wrong = |what: String| format!("{} {what}", place());
         let cell = |column: usize| row.get(column).unwrap_or_default().trim();
@@ -125,6 +130,7 @@ fn read_pairs(
         if !cell(layout.width).is_empty() {
             too_wide.get_or_insert_with(place);
         }
+
         let renamed = declared.is_bipartite.then(|| format!("b{followed}"));
         let mut account = |name| graph.account(unquoted(name).map_err(wrong)?).map_err(wrong);
         let ends = (
@@ -137,6 +143,7 @@ fn read_pairs(
             || layout.kind.is_some_and(is_undirected);
         graph.follow(ends, is_mutual, place).map_err(wrong)?;
     }
+
     graph.notes.extend(too_wide.map(|place| {
         format!(
             "{place} has more cells than the first row, and only two are read: check the separators"

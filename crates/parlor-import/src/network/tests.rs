@@ -85,7 +85,7 @@ fn an_edge_list_may_have_any_usual_form() {
 }
 
 #[test]
-fn names_may_have_what_separates_others() {
+fn quoted_names_may_contain_separators() {
     let list = parse(
         "source,target\n\"Fox, George\",\"Fell; Margaret\"\n\"Fell; Margaret\",\"Penn, William\"\n",
     );
@@ -100,7 +100,7 @@ fn names_may_have_what_separates_others() {
 }
 
 #[test]
-fn what_was_read_is_said_in_a_line() {
+fn the_summary_gives_the_counts_and_the_columns() {
     let rows: String = (0..1_999).map(|n| format!("{n},{}\n", n + 1)).collect();
     let list = parse(&format!("id_1,id_2\n{rows}"));
     assert_eq!(
@@ -120,7 +120,7 @@ fn an_undirected_self_follow_counts_once() {
 }
 
 #[test]
-fn who_follows_themselves_is_left_out_with_a_note() {
+fn self_follows_are_skipped_with_a_note() {
     let list = parse("source,target\nann,bo\nbo,cy\ncy,cy\ncy,ann\nann,bo\n");
     assert_eq!(pairs(&list), [("ann", "bo"), ("bo", "cy"), ("cy", "ann")]);
     assert!(
@@ -171,7 +171,7 @@ fn graphs_of_other_programs_are_read() {
 }
 
 #[test]
-fn nonsense_is_told_with_its_line() {
+fn a_malformed_file_is_rejected_with_the_reason_and_line() {
     for (text, wrong) in [
         (&b"ann,bo\nann\n"[..], "line 2 has one name"),
         (b"source,target\nann,\n", "line 2 has an empty name"),
@@ -282,13 +282,13 @@ proptest! {
 }
 
 #[test]
-fn lines_of_old_macs_are_counted() {
+fn lines_ending_in_a_carriage_return_are_counted() {
     let error = read(b"source,target\r\"ann\",bo\rbo,cy\rcy,ann\rdee\r").unwrap_err();
     assert!(error.contains("line 5 has one name"), "{error}");
 }
 
 #[test]
-fn names_that_may_be_one_are_told_of() {
+fn similarly_spelled_names_are_reported() {
     for other in ["BO", "bo", "Bo.", "Ｂｏ"] {
         let list = parse(&format!("source,target\nAnn,Bo\n{other},Cy\n"));
         assert_eq!(list.names.len(), 4);
@@ -364,7 +364,7 @@ fn a_guess_about_a_table_comes_with_a_note() {
 }
 
 #[test]
-fn settings_settle_every_doubt() {
+fn options_override_the_guesses() {
     let with = |text: &str, columns: &str, directed| {
         let options = NetworkOptions {
             columns: serde_json::from_str(columns).unwrap(),

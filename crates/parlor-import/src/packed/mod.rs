@@ -8,8 +8,8 @@ use std::borrow::Cow;
 use std::io::Read;
 
 const UNPACKED_BYTES_MAX: usize = 256 << 20;
-/// Formats that are recognised by their first bytes, and not read.
-const UNREAD: [(&[u8], &str); 6] = [
+/// Unsupported formats that are recognised by their first bytes.
+const UNSUPPORTED: [(&[u8], &str); 6] = [
     (b"\xd0\xcf\x11\xe0", "an old or encrypted Excel file"),
     (b"PAR1\x15", "Parquet"),
     (b"\x93NUMPY", "an array of NumPy"),
@@ -21,12 +21,12 @@ const UNREAD: [(&[u8], &str); 6] = [
 #[derive(Debug)]
 pub struct FileText<'a> {
     pub text: Cow<'a, str>,
-    /// What was assumed on the way, and what to do if that is wrong.
+    /// What was assumed while reading the file, and what to do if the assumption is wrong.
     pub note: Option<(String, &'static str)>,
 }
 
 impl<'a> FileText<'a> {
-    /// A workbook gives its first sheet, as CSV.
+    /// Unpacks and decodes a file. For a workbook, returns the first sheet as CSV.
     pub fn of(bytes: &'a [u8]) -> Result<Self, String> {
         if bytes.starts_with(b"PK\x03\x04") {
             return xlsx::first_sheet(bytes);
@@ -43,7 +43,10 @@ impl<'a> FileText<'a> {
     }
 
     fn decoded(bytes: &'a [u8]) -> Result<Self, String> {
-        if let Some((_, what)) = UNREAD.iter().find(|(start, _)| bytes.starts_with(start)) {
+        if let Some((_, what)) = UNSUPPORTED
+            .iter()
+            .find(|(start, _)| bytes.starts_with(start))
+        {
             return Err(format!("this is {what}, which is not read: save it as CSV"));
         }
         if bytes.get(257..262) == Some(b"ustar") && bytes[..257].contains(&0) {

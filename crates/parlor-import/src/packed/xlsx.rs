@@ -16,16 +16,18 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
         Err(zip::result::ZipError::FileNotFound) => Ok(String::new()),
         Err(error) => Err(damaged(error)),
     };
+
     let mut sheets = Vec::new();
-    each(&part(WORKBOOK)?, &["sheet"], |sheet, _| {
+    for_each_element(&part(WORKBOOK)?, &["sheet"], |sheet, _| {
         sheets.extend(attribute(sheet, "name").zip(attribute(sheet, "r:id")));
         Ok(())
     })?;
     let (name, id) = sheets
         .first()
         .ok_or("this is a zip archive, but no .xlsx: unpack it, or save the table as CSV")?;
+
     let mut path = String::new();
-    each(
+    for_each_element(
         &part("xl/_rels/workbook.xml.rels")?,
         &["Relationship"],
         |link, _| {
@@ -36,11 +38,13 @@ pub(super) fn first_sheet(bytes: &[u8]) -> Result<FileText<'static>, String> {
             Ok(())
         },
     )?;
+
     let mut strings = Vec::new();
-    each(&part("xl/sharedStrings.xml")?, &["si"], |_, text| {
+    for_each_element(&part("xl/sharedStrings.xml")?, &["si"], |_, text| {
         strings.push(text);
         Ok(())
     })?;
+
     let note = format!(
         "only '{name}' is read, the first of {} sheets",
         sheets.len()
@@ -55,7 +59,7 @@ fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
     let mut csv = String::new();
     let mut column = 0;
     let mut width = 0;
-    each(sheet, &["row", "c"], |cell, text| {
+    for_each_element(sheet, &["row", "c"], |cell, text| {
         if cell.local_name().as_ref() == "row" {
             // Empty cells are not in the file.
             width = column.max(width);
@@ -81,7 +85,7 @@ fn as_csv(sheet: &str, strings: &[String]) -> Result<String, String> {
     Ok(csv)
 }
 
-/// `AB7` is in column 28; 0 if the cell doesn't say.
+/// Returns a cell's column number (28 for `AB7`), or 0 if the cell has no reference.
 fn column_of(cell: &BytesStart<'_>) -> usize {
     let place = attribute(cell, "r").unwrap_or_default();
     let letters = place.bytes().take_while(u8::is_ascii_uppercase).take(3);
@@ -90,8 +94,8 @@ fn column_of(cell: &BytesStart<'_>) -> usize {
     })
 }
 
-/// Calls `take` at the end of each element with one of these names, with the values and texts in it.
-fn each(
+/// Calls `take` at the end of each element with one of these names, passing the values and texts that it contains.
+fn for_each_element(
     xml: &str,
     names: &[&str],
     mut take: impl FnMut(&BytesStart<'_>, String) -> Result<(), String>,
@@ -103,7 +107,7 @@ fn each(
     let mut is_value = false;
     loop {
         match reader.read_event().map_err(damaged)? {
-            // How a Japanese text is pronounced.
+            // Skip the pronunciation hints of Japanese text.
             Event::Start(element) if element.local_name().as_ref() == "rPh" => {
                 reader.read_to_end(element.name()).map_err(damaged)?;
             }

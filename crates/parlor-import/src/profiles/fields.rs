@@ -18,7 +18,7 @@ const NAMES: [&str; 13] = [
     "id",
     "label",
 ];
-/// Those of them that hold ids.
+/// The headings in [`NAMES`] whose columns hold ids.
 const IDS: [&str; 3] = ["agentid", "userid", "id"];
 /// Headings for a persona, the most detailed first.
 const PERSONAS: [&str; 6] = [
@@ -67,7 +67,7 @@ pub(super) struct ProfileLayout {
     pub(super) name: usize,
     /// Other columns by which a network may name accounts.
     pub(super) aliases: Vec<usize>,
-    /// Those of them with row numbers, as pandas and R write them.
+    /// The aliases that hold row numbers, as pandas and R write them.
     pub(super) indexes: Vec<usize>,
     /// Columns of ids.
     ids: Vec<usize>,
@@ -94,13 +94,15 @@ impl ProfileLayout {
         let topics = headings.iter().enumerate().filter(|(column, _)| {
             !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
         });
+
         let is_index = |column: &usize| match words[*column].as_str() {
             "" => *column == 0,
-            // What R makes of an empty heading.
+            // R renames an empty heading to "X".
             "x" => *column < 2 && !words.iter().any(|word| word == "y"),
             word => word == "index" || word.starts_with("unnamed0"),
         };
         let indexes: Vec<usize> = (0..words.len()).filter(is_index).collect();
+
         let mut layout = Self {
             name: names.next()?,
             aliases: names.chain(indexes.iter().copied()).collect(),
@@ -120,6 +122,7 @@ impl ProfileLayout {
                 .collect(),
             fields: FIELDS.map(|names| names.iter().find_map(|name| column(name))),
         };
+
         layout.used = std::iter::once(layout.name)
             .chain(layout.personas.first().copied())
             .chain(layout.topics.iter().map(|(column, _)| *column))
@@ -130,7 +133,7 @@ impl ProfileLayout {
         Some(layout)
     }
 
-    /// Whether a column of ids or row numbers tells apart people of one name.
+    /// Whether a column of ids or row numbers distinguishes people with the same name.
     pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
         let is_unique = |column: &usize| {
             let mut seen = foldhash::HashSet::default();
@@ -141,7 +144,7 @@ impl ProfileLayout {
         !self.ids.contains(&self.name) && self.ids.iter().chain(&self.indexes).any(is_unique)
     }
 
-    /// Stops using the column of follows if it says how many they follow, not whom. Returns that column.
+    /// Stops using the column of follows if it holds counts rather than accounts, and returns that column.
     pub(super) fn drop_counts(&mut self, records: &[ProfileRecord]) -> Option<usize> {
         let column =
             self.fields[ProfileField::Following as usize].filter(|_| !self.follows_by_number)?;
@@ -158,12 +161,14 @@ impl ProfileLayout {
                 .flat_map(|cell| cell.split(','))
                 .all(|cell| ids.contains(cell))
         };
+
         cells().next()?;
         if !cells().all(values::is_count)
             || !self.has_followers && self.ids.iter().chain([&self.name]).any(names_all)
         {
             return None;
         }
+
         self.used.retain(|used| *used != column);
         self.fields[ProfileField::Following as usize].take()
     }

@@ -19,7 +19,7 @@ use std::sync::Arc;
 const GROUPS_MAX: usize = 200;
 const TOPICS_MAX: usize = 2_000;
 
-/// Something about a line of a file, and what to do about it.
+/// A problem or a note about one line of a file, with advice on what to do.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineFinding {
     /// The line number, from 1.
@@ -48,7 +48,7 @@ impl LineFinding {
     }
 }
 
-/// One profile: a cell for each heading, or fewer.
+/// The cells of one profile. There may be fewer cells than headings.
 struct ProfileRecord {
     line: usize,
     cells: Vec<String>,
@@ -88,9 +88,9 @@ pub struct AccountProfile {
 pub struct Profiles {
     /// In the order of the file.
     pub accounts: Vec<AccountProfile>,
-    /// Each in its first spelling.
+    /// The names of the groups, each as it was first spelled.
     pub groups: Vec<String>,
-    /// Each in its first spelling.
+    /// The names of the topics, each as it was first spelled.
     pub topics: Vec<String>,
     /// Who follows whom, where the profiles say so.
     pub follows: Option<Arc<EdgeList>>,
@@ -99,9 +99,9 @@ pub struct Profiles {
     /// The personas are self-descriptions, which some people left empty.
     pub may_lack_personas: bool,
     alias_headings: Vec<String>,
-    /// How many of those, at the end, are columns of row numbers.
+    /// How many of the `alias_headings`, counted from the end, are columns of row numbers.
     index_columns: usize,
-    /// For each name that several have, the number that the last of them got.
+    /// For each name that several accounts share, the number that was appended to the last of them.
     namesakes: HashMap<String, u32>,
     /// The headings that are used, and those that are ignored.
     used: Vec<String>,
@@ -118,6 +118,7 @@ impl Profiles {
             file.note
                 .map(|(note, help)| LineFinding::new(1, note, help)),
         );
+
         let (table, problems) = records::read(&file.text);
         reader.problems = problems;
         match ProfileLayout::find(&table.headings) {
@@ -174,7 +175,7 @@ struct ProfileReader {
     topics: IndexMap<String, String>,
     /// For each account, the names that its profile says it follows.
     following: Vec<Vec<String>>,
-    /// Two profiles may have one name.
+    /// True if ids distinguish the profiles, so that two of them may have the same name.
     has_ids: bool,
     renamed: Vec<LineFinding>,
 }
@@ -192,6 +193,7 @@ impl ProfileReader {
                 .notes
                 .push(LineFinding::new(table.line, message, help));
         }
+
         self.has_ids = layout.tells_apart(&table.records);
         self.profiles.index_columns = layout.indexes.len();
         self.profiles.alias_headings = layout.aliases.iter().map(heading).collect();
@@ -202,6 +204,7 @@ impl ProfileReader {
             .map(|column| heading(&column))
             .filter(|name| !name.is_empty())
             .collect();
+
         for record in table.records {
             if self.profiles.accounts.len() >= ACCOUNTS_MAX as usize {
                 let message = format!("there are more than {ACCOUNTS_MAX} profiles");
@@ -210,13 +213,15 @@ impl ProfileReader {
             }
             self.add(&layout, &record);
         }
+
         self.profiles.groups = self.groups.values().cloned().collect();
         self.profiles.topics = self.topics.values().cloned().collect();
         if self.profiles.accounts.len() < 2 && self.problems.is_empty() {
             let message = "there are fewer than two profiles";
             self.problem(table.line, message, "write one in each line");
         }
-        self.gaps();
+
+        self.report_gaps();
         self.note_names();
         let (follows, unknown_names) = self
             .profiles
@@ -238,6 +243,7 @@ impl ProfileReader {
                 .first()
                 .map(|first| first.clone().and_others(self.renamed.len() - 1)),
         );
+
         let mut by_letters = HashMap::default();
         for (group, name) in groups.iter().enumerate() {
             let letters = searchable(name).replace(|c: char| !c.is_alphanumeric(), "");
@@ -263,6 +269,7 @@ impl ProfileReader {
         let Some(name) = self.name(record.cell(layout.name), line) else {
             return;
         };
+
         let cell = |field| layout.cell(record, field);
         let mut number = |field, what, range| {
             values::number(cell(field), what, range).unwrap_or_else(|(message, help)| {
@@ -289,6 +296,7 @@ impl ProfileReader {
             group: self.group(cell(ProfileField::Group), line),
             interests: self.interests(layout, record),
         };
+
         self.following
             .push(values::list(cell(ProfileField::Following)));
         self.profiles.accounts.push(profile);
@@ -366,7 +374,7 @@ impl ProfileReader {
 
     /// Reports fields that only some profiles have. A missing group is an error; other fields fall back to the
     /// group's value.
-    fn gaps(&mut self) {
+    fn report_gaps(&mut self) {
         type Has = fn(&AccountProfile) -> bool;
         let fields: [(&str, Has); 5] = [
             ("group", |own| own.group.is_some()),
@@ -375,6 +383,7 @@ impl ProfileReader {
             ("opinion", |own| own.opinion.is_some()),
             ("threshold", |own| own.threshold.is_some()),
         ];
+
         let accounts = &self.profiles.accounts;
         let wrong: foldhash::HashSet<usize> =
             self.problems.iter().map(|problem| problem.line).collect();
@@ -382,6 +391,7 @@ impl ProfileReader {
             if !accounts.iter().any(has) {
                 continue;
             }
+
             let lacking = accounts.iter().filter(|own| !has(own));
             let gap = |own: &AccountProfile, help: &str| {
                 LineFinding::new(own.line, format!("'{}' has no {field}", own.name), help)

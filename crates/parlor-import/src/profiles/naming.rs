@@ -1,16 +1,16 @@
-//! Finds out by which of the profiles' columns a network names them.
+//! Determines which column of the profiles a network uses to refer to accounts.
 
 use super::{Profiles, name_key};
 use foldhash::HashMap;
 
-/// One way to name accounts, tried on the names of a network.
+/// One way of referring to accounts, and how well it matches the names in a network.
 pub(super) struct AccountNaming {
     pub(super) accounts: HashMap<String, u32>,
-    /// How many of the names it doesn't know.
+    /// How many of the network's names match no account.
     pub(super) misses: usize,
-    /// It goes by numbers that the file gives, so an unknown one is a row that was taken out.
+    /// True if accounts are identified by numbers from the file. An unknown number then means that a row was removed.
     pub(super) is_by_id: bool,
-    /// For the user: `the column 'id'`.
+    /// A description for the user: `the column 'id'`.
     pub(super) title: String,
     /// What may be wrong with this choice.
     pub(super) doubt: Option<String>,
@@ -44,8 +44,8 @@ impl AccountNaming {
 }
 
 impl Profiles {
-    /// The naming that knows the most of `names`. `are_numbers` says that they are OASIS's row numbers. A row's
-    /// position counts only where the file has no numbers of its own, since rows get sorted and taken out.
+    /// Returns the naming that matches the most of `names`. `are_numbers` is true if they are OASIS's row numbers. Row
+    /// positions are used only if the file has no numbers of its own, because rows may have been sorted or removed.
     pub(super) fn naming<'n>(
         &self,
         names: impl Iterator<Item = &'n String>,
@@ -56,7 +56,8 @@ impl Profiles {
         if let Some(naming) = by_index.take_if(|_| are_numbers) {
             return naming;
         }
-        // A name that several have names nobody.
+
+        // A name that several accounts share identifies none of them.
         let names = self.accounts.iter().map(|own| name_key(&own.name));
         let names = names.map(|key| {
             if self.namesakes.contains_key(&key) {
@@ -69,6 +70,7 @@ impl Profiles {
         if best.misses == 0 {
             return best;
         }
+
         let has_index = by_index.is_some();
         let columns = 0..self.alias_headings.len() - self.index_columns;
         for other in columns
@@ -79,10 +81,12 @@ impl Profiles {
                 best = other;
             }
         }
+
         let has_ids = best.is_by_id && best.misses * 2 <= wanted.len();
         if has_index || best.misses == 0 || has_ids && !best.counts_from(1) {
             return best;
         }
+
         let rows = (0..self.accounts.len()).map(|row| row.to_string());
         let mut by_row = AccountNaming::new("position".to_owned(), rows.collect(), &wanted);
         if by_row.misses > 0 && (has_ids || !are_numbers) {
@@ -108,8 +112,8 @@ impl Profiles {
             .filter(|it| it.accounts.len() == self.accounts.len())
     }
 
-    /// pandas and R add a column of row numbers each time they save. The first counts, unless it merely counts the
-    /// rows that are left and an older one fits.
+    /// pandas and R add a column of row numbers each time they save. The first such column is used, unless it merely
+    /// numbers the remaining rows and an older one matches.
     fn by_index(&self, wanted: &[String]) -> Option<AccountNaming> {
         let columns = self.alias_headings.len() - self.index_columns..self.alias_headings.len();
         let mut all = columns

@@ -20,6 +20,7 @@ impl Profiles {
                 naming = by_ids;
             }
         }
+
         let mut places = Vec::new();
         let mut unknown_names = Vec::new();
         for name in names {
@@ -34,6 +35,7 @@ impl Profiles {
                 });
             }
         }
+
         let follows = list
             .follows
             .iter()
@@ -56,6 +58,7 @@ impl Profiles {
         if following.iter().all(Vec::is_empty) {
             return (None, Vec::new());
         }
+
         let naming = self.naming(following.iter().flatten(), are_numbers);
         let mut ties = TieSample::default();
         let mut gone = Vec::new();
@@ -83,6 +86,7 @@ impl Profiles {
                 unknown_names.push(LineFinding::new(own.line, message, help));
             }
         }
+
         let ends = [
             "each profile".to_owned(),
             format!("those in its list, by {}", naming.title),
@@ -116,6 +120,7 @@ impl Profiles {
         follows.retain(|(from, to)| from != to);
         follows.sort_unstable();
         follows.dedup();
+
         let mut is_tied = vec![false; self.accounts.len()];
         for (from, to) in &follows {
             (is_tied[*from as usize], is_tied[*to as usize]) = (true, true);

@@ -34,6 +34,7 @@ pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
     } else {
         text
     };
+
     let mut problems = Vec::new();
     let first = text.lines().map(str::trim).find(|line| !is_remark(line));
     let table = if first.is_some_and(|line| line.starts_with(['{', '['])) {
@@ -72,7 +73,7 @@ fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
 }
 
 /// Removes spaces between a separator and a quote, which would make the quote part of the cell.
-fn closed_up(text: &str, separator: u8) -> String {
+fn without_spaces_before_quotes(text: &str, separator: u8) -> String {
     let mut closed = String::with_capacity(text.len());
     let mut is_quoted = false;
     for c in text.chars() {
@@ -105,7 +106,8 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         problems.push(LineFinding::new(1, "the file is empty", help));
         return ProfileTable::default();
     };
-    let text = closed_up(text, separator);
+
+    let text = without_spaces_before_quotes(text, separator);
     let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
     let mut records = Vec::new();
     for row in rows(&text, separator).filter(|row| row.line > heading.line) {
@@ -114,6 +116,7 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         if is_note || row.cells == heading.cells {
             continue;
         }
+
         let count = row.cells.len();
         let columns = heading.cells.len();
         if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
@@ -128,6 +131,7 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         }
         records.push(row);
     }
+
     ProfileTable {
         line: heading.line,
         headings: heading.cells,
@@ -158,6 +162,7 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
                 continue;
             }
         };
+
         let mut cells = Vec::new();
         for (key, value) in object {
             if keys.len() >= KEYS_MAX && !keys.contains(&key.to_lowercase()) {
@@ -173,6 +178,7 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         }
         records.push(ProfileRecord { line, cells });
     }
+
     let line = records.first().map_or(1, |first| first.line);
     ProfileTable {
         line,
@@ -206,6 +212,7 @@ fn objects<'t>(text: &'t str, problems: &mut Vec<LineFinding>) -> Vec<(usize, &'
         }));
         return lines.filter(|(_, line)| !is_remark(line)).collect();
     };
+
     let mut line = 1;
     let mut counted = 0;
     let placed = entries.into_iter().map(|entry| {

@@ -79,26 +79,34 @@ pub(super) fn list(cell: &str) -> Vec<String> {
 
 /// Parses interests from `health=0.6; sport=-0.2`, `{"health": 0.6}`, or a plain list of topics.
 pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
-    let interest = |entry: String| {
-        let is_number = |value: &str| value.trim().replace(',', ".").parse::<f64>().is_ok();
-        let pair = entry.rsplit_once('=').or_else(|| {
-            entry
-                .rsplit_once(':')
-                .filter(|(_, value)| cell.starts_with('{') || is_number(value))
-        });
-        let topic = pair.map_or(entry.as_str(), |(topic, _)| topic.trim());
-        if topic.is_empty() || is_number(topic) {
-            let shown = shorten(&composed(&entry), 40);
-            let message = format!("the interest '{shown}' names no topic");
-            return Err((message, "write health=0.6; sport=-0.2".to_owned()));
-        }
-        let value = match pair {
-            Some((_, value)) => number(value.trim(), "interest", -1.0..=1.0)?.unwrap_or(0.0),
-            None => LISTED_INTEREST,
-        };
-        Ok((topic.to_owned(), value))
+    let is_dictionary = cell.starts_with('{');
+    list(cell)
+        .iter()
+        .map(|entry| interest(entry, is_dictionary))
+        .collect()
+}
+
+/// Parses one entry of a list of interests. Outside a dictionary, a colon only counts if a number follows it.
+fn interest(entry: &str, is_dictionary: bool) -> Result<(String, f64), CellProblem> {
+    let is_number = |value: &str| value.trim().replace(',', ".").parse::<f64>().is_ok();
+    let pair = entry.rsplit_once('=').or_else(|| {
+        entry
+            .rsplit_once(':')
+            .filter(|(_, value)| is_dictionary || is_number(value))
+    });
+
+    let topic = pair.map_or(entry, |(topic, _)| topic.trim());
+    if topic.is_empty() || is_number(topic) {
+        let shown = shorten(&composed(entry), 40);
+        let message = format!("the interest '{shown}' names no topic");
+        return Err((message, "write health=0.6; sport=-0.2".to_owned()));
+    }
+
+    let value = match pair {
+        Some((_, value)) => number(value.trim(), "interest", -1.0..=1.0)?.unwrap_or(0.0),
+        None => LISTED_INTEREST,
     };
-    list(cell).into_iter().map(interest).collect()
+    Ok((topic.to_owned(), value))
 }
 
 /// `12`, `1,200`, `1.2K`.

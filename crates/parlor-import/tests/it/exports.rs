@@ -1,4 +1,4 @@
-//! Chats of other programs, and each reader against a file that is written here.
+//! Tests each reader of chat exports against files that are generated here.
 
 use chrono::{DateTime, NaiveDateTime};
 use parlor_import::chat::{ChatFormat, Messages, ReadOptions, slack_users};
@@ -106,7 +106,7 @@ fn whatsapp_lines_of_many_countries_and_years_are_read() {
 }
 
 #[test]
-fn whatsapps_notices_make_nobody() {
+fn whatsapp_notices_are_not_taken_for_messages() {
     let chat = "31/12/23, 09:00 - Ski: Messages and calls are end-to-end encrypted. Only you can read them.\n\
         31/12/23, 09:01 - Ana created group \"Ski: 2024\"\n\
         31/12/23, 09:02 - Ski: Ana changed the group description\n\
@@ -129,7 +129,7 @@ fn whatsapps_notices_make_nobody() {
 }
 
 #[test]
-fn telegrams_account_may_have_its_chats_late() {
+fn a_telegram_account_is_detected_despite_a_long_contact_list() {
     let contacts: Vec<Value> = (0..2_000)
         .map(|n| json!({ "first_name": format!("Somebody {n}"), "phone_number": "+4917000000000000" }))
         .collect();
@@ -146,7 +146,7 @@ fn telegrams_account_may_have_its_chats_late() {
 }
 
 #[test]
-fn telegrams_pages_are_read() {
+fn telegram_html_is_read() {
     let page = r#"<!DOCTYPE html><html><head><meta charset="utf-8"/><title>Exported Data</title>
         <script src="js/script.js" type="text/javascript">if (1 < 2 && 3 > 2) { go("</div>"); }</script></head><body>
         <div class="page_wrap"><div class="page_header"><div class="text bold">Ann</div></div><div class="history">
@@ -179,7 +179,7 @@ fn telegrams_pages_are_read() {
 }
 
 #[test]
-fn discords_pages_are_read_with_attributes_without_quotes() {
+fn discord_html_with_unquoted_attributes_is_read() {
     let page = "<!doctype html><html><head><style>.chatlog__message > a{}</style></head><body><div class=chatlog>\
         <div class=chatlog__message-group><div id=chatlog__message-container-1 class=chatlog__message-container data-message-id=1>\
         <div class=chatlog__reply><div class=chatlog__reply-author>Bo</div><span class=chatlog__reply-link>old</span></div>\
@@ -194,7 +194,7 @@ fn discords_pages_are_read_with_attributes_without_quotes() {
 }
 
 #[test]
-fn slacks_people_have_their_names() {
+fn slack_user_ids_are_replaced_with_names() {
     let users = br#"[{"id": "U1", "name": "ann", "profile": {"display_name": "", "real_name": "Ann Lee"}}, {"id": "U2", "name": "bo"}]"#;
     let day = r#"[
         {"type": "message", "subtype": "channel_join", "user": "U1", "text": "<@U1> has joined", "ts": "1704103200.000100"},
@@ -280,14 +280,14 @@ fn one_contact_has_one_conversation_however_the_number_is_written() {
 }
 
 #[test]
-fn what_people_read_is_told_from_what_programs_read() {
+fn discord_text_export_is_refused_with_advice() {
     let text = "====\nGuild: Lake\nChannel: boats\n====\n\n[1/1/2024 10:00] ann\nhello\n";
     let opened = Messages::open(text.as_bytes(), &ReadOptions::default());
     let error = opened.err().unwrap();
     assert!(error.to_string().contains("JSON or HTML"), "{error}");
 }
 
-/// Names, texts, and seconds since the message before.
+/// The name and text of each message, and the seconds since the previous message.
 type Talk = Vec<(String, String, i64)>;
 
 fn talk() -> impl Strategy<Value = Talk> {
@@ -299,7 +299,7 @@ fn talk() -> impl Strategy<Value = Talk> {
         "小明",
         "J. R. Smith",
     ]);
-    // No text that a program could have written.
+    // Avoids texts that would be mistaken for an app's own notices.
     let text = "[a-zà-ö一-龥😀-😎]{1,9}( [a-z0-9&'\"{}\\[\\]\\\\]{1,9}){0,6}";
     let message = (name.prop_map(str::to_owned), text, 1_i64..9_000);
     prop::collection::vec(message, 12..40)
@@ -415,7 +415,7 @@ proptest! {
 }
 
 #[test]
-fn a_line_that_may_have_a_speaker_is_not_joined_without_a_note() {
+fn joining_a_line_that_may_have_a_speaker_adds_a_note() {
     let read = read_with(
         "Ann: hi\nBo: hello\nFox, George: tea\nAnn: yes\n",
         &ReadOptions::default(),
@@ -425,7 +425,7 @@ fn a_line_that_may_have_a_speaker_is_not_joined_without_a_note() {
 }
 
 #[test]
-fn people_go_by_their_ids_across_files() {
+fn people_are_identified_by_id_across_files() {
     let options = ReadOptions::default();
     let from = |id: &str, name: &str| {
         let file = json!({ "messages": [{ "type": "message", "from": name, "from_id": id, "text": "hi" }] });
@@ -439,7 +439,7 @@ fn people_go_by_their_ids_across_files() {
 }
 
 #[test]
-fn user_names_and_those_who_are_only_mentioned_are_known() {
+fn user_names_and_mentioned_names_are_collected() {
     let options = ReadOptions::default();
     let message = json!({ "content": "hi", "author": { "id": "1", "name": "samira", "nickname": "Sam" }, "mentions": [{ "name": "odile" }] });
     read_with(
@@ -450,7 +450,7 @@ fn user_names_and_those_who_are_only_mentioned_are_known() {
 }
 
 #[test]
-fn silly_tavern_s_names_come_from_its_messages() {
+fn sillytavern_names_come_from_the_messages() {
     let chat = r#"{"chat_metadata":{},"user_name":"unused","character_name":"unused"}
         {"name":"Odile","is_user":false,"mes":"Hello {{user}}, I am {{char}}."}
         {"name":"Kit","is_user":true,"mes":"Hi"}"#;
@@ -473,7 +473,7 @@ fn on_android_a_message_may_begin_with_a_direction_mark() {
 }
 
 #[test]
-fn an_export_that_is_not_read_is_named() {
+fn the_error_names_an_unsupported_export() {
     for (file, name) in [
         (r#"[{"create_time": 1, "mapping": {}}]"#, "ChatGPT"),
         (r#"{"histories": {}}"#, "Character.AI"),

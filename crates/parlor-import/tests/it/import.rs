@@ -1,4 +1,4 @@
-//! Exports in the forms that their programs write, and in forms that nobody should write.
+//! Reads well-formed and malformed chat exports.
 
 use parlor_import::chat::{
     ChatFormat, Collection, ExportMessage, ImportError, Messages, Pseudonyms, ReadOptions, Skips,
@@ -199,7 +199,7 @@ fn plain_lines_are_read() {
 }
 
 #[test]
-fn what_is_no_export_is_refused_in_words() {
+fn a_file_that_is_not_an_export_gives_a_clear_error() {
     for (bytes, part) in [
         (&b"PK\x03\x04rest"[..], "unpack it"),
         (b"\0\x9f\x92\x96", "this is not text"),
@@ -296,7 +296,7 @@ fn a_chat_may_have_any_encoding_and_any_line_ends() {
 }
 
 #[test]
-fn what_is_damaged_is_marked_and_noted() {
+fn invalid_bytes_are_replaced_and_reported() {
     let mut chat = "Ann: schöne Grüße aus Zürich\nBen: ".repeat(5).into_bytes();
     chat.extend(b"\xff\n");
     let mut messages = open(&chat).unwrap();
@@ -326,7 +326,7 @@ fn written(collection: &Collection, bytes_max: usize) -> String {
 }
 
 #[test]
-fn what_an_import_writes_is_read_again() {
+fn the_output_of_an_import_can_be_read_back() {
     let mut collection = collection(SMS);
     collection.sort();
     let text = written(&collection, 1 << 20);
@@ -339,7 +339,7 @@ fn what_an_import_writes_is_read_again() {
 }
 
 #[test]
-fn what_does_not_fit_is_the_oldest() {
+fn the_oldest_messages_are_dropped_to_fit_the_size_limit() {
     let mut collection = collection(SMS);
     collection.sort();
     assert_eq!(written(&collection, 30), "Me: to you all\nRoss: yes\n");
@@ -347,7 +347,7 @@ fn what_does_not_fit_is_the_oldest() {
 }
 
 #[test]
-fn one_persons_lines_keep_what_they_answer() {
+fn filtering_by_person_keeps_the_lines_that_they_answer() {
     let mut collection =
         collection("Ann: one\nBen: two\nBen: three\nAnn: four\nBen: five\nCid: six\n");
     collection.keep_only("Ann");
@@ -371,7 +371,7 @@ fn names_and_addresses_can_be_taken_out() {
 }
 
 #[test]
-fn a_line_without_a_name_is_kept_under_one() {
+fn a_line_without_a_name_is_attributed_to_somebody() {
     let document = "## Ross and Rachel\n\n*conversation `0193`*\n\n**:** Tea?\n\n**Rachel:** Yes\n";
     assert_eq!(said(document), ["somebody: Tea?", "Rachel: Yes"]);
 }

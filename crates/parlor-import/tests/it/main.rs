@@ -1,4 +1,4 @@
-//! The readers of cards and chat exports, from outside.
+//! Integration tests for the readers of cards and chat exports.
 
 #![expect(clippy::unwrap_used, reason = "a test that can't go on fails")]
 

@@ -1,4 +1,4 @@
-//! What was read comes out again: nothing lost, nothing changed.
+//! Exporting a card loses and changes nothing of what was imported.
 
 use super::{base64, card, png, text_chunk, v2, v3};
 use base64::Engine as _;
@@ -32,7 +32,7 @@ fn texts(png: &[u8]) -> Vec<(String, Value)> {
 }
 
 #[test]
-fn version_3_comes_back_as_it_was_to_the_byte() {
+fn version_3_is_exported_unchanged() {
     let mut json = v3();
     json["data"].as_object_mut().unwrap().remove("tags");
     json["made_with"] = json!({ "odd": [null, "\u{2028}", 1.0] });
@@ -48,7 +48,7 @@ fn version_3_comes_back_as_it_was_to_the_byte() {
 }
 
 #[test]
-fn older_versions_are_lifted_and_lose_nothing() {
+fn older_versions_are_upgraded_without_loss() {
     let out = value(&card(&v2()).to_v3_json());
     assert_eq!(
         (&out["spec"], &out["spec_version"]),
@@ -67,7 +67,7 @@ fn older_versions_are_lifted_and_lose_nothing() {
 }
 
 #[test]
-fn what_comes_out_is_read_again_and_comes_out_the_same() {
+fn exporting_an_exported_card_changes_nothing() {
     for json in [v2(), v3(), json!({ "name": "Bo" })] {
         let once = card(&json).to_v3_json();
         let again = read_card(once.as_bytes()).unwrap();
@@ -95,7 +95,7 @@ fn a_picture_gets_both_versions_in_place_of_the_old_ones() {
 }
 
 #[test]
-fn a_reader_of_version_2_is_told_when_it_does_not_see_all() {
+fn a_version_2_export_notes_that_fields_are_missing() {
     let notes = |json: &Value| value(&card(json).to_v2_json())["data"]["creator_notes"].clone();
     assert_eq!(notes(&v2()), v2()["data"]["creator_notes"]);
     assert!(
@@ -107,7 +107,7 @@ fn a_reader_of_version_2_is_told_when_it_does_not_see_all() {
 }
 
 #[test]
-fn a_reader_of_version_1_finds_its_fields_outside() {
+fn a_version_2_export_repeats_version_1_fields_at_the_top_level() {
     let out = value(&card(&v3()).to_v2_json());
     for key in [
         "name",
@@ -122,7 +122,7 @@ fn a_reader_of_version_1_finds_its_fields_outside() {
 }
 
 #[test]
-fn a_reader_of_version_2_sees_no_decorators() {
+fn a_version_2_export_has_no_decorators() {
     let mut json = v3();
     json["data"]["character_book"]["entries"][0]["content"] =
         json!("@@depth 4\n@@@role user\n\nOil.");
@@ -135,7 +135,7 @@ fn a_reader_of_version_2_sees_no_decorators() {
 }
 
 #[test]
-fn a_card_without_a_picture_travels_in_a_plain_one() {
+fn a_card_without_a_picture_is_exported_in_a_plain_png() {
     let out = into_png(&plain_picture(), &card(&v2())).unwrap();
     let back = read_card(&out).unwrap();
     assert_eq!(back.name(), "Marla Quince");

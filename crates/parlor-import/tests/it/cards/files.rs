@@ -25,7 +25,7 @@ fn a_written_card_comes_back_with_any_kind_of_picture() {
 }
 
 #[test]
-fn a_format_that_is_not_read_is_named() {
+fn the_error_names_an_unsupported_format() {
     let byaf = charx(&[
         ("manifest.json", b"{}"),
         ("characters/a/character.json", b"{}"),

@@ -1,4 +1,5 @@
-//! What other programs write: read as they mean it, or named for what it is.
+//! Files from other programs are either read as those programs intend, or rejected with an error that says what they
+//! are.
 
 use super::{card, charx, png, text_chunk, v3};
 use parlor_import::card::{read_card, read_cards, read_lorebook};
@@ -173,7 +174,7 @@ fn books(entries: &[Entry]) -> Vec<(&'static str, Value)> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, rng_seed: RngSeed::Fixed(7), ..ProptestConfig::default() })]
     #[test]
-    fn a_lorebook_joins_a_character_whoever_has_written_it(
+    fn a_lorebook_from_any_program_can_be_added_to_a_character(
         entries in proptest::collection::vec(entry(), 1..6),
     ) {
         for (program, json) in books(&entries) {
@@ -205,7 +206,7 @@ proptest! {
 }
 
 #[test]
-fn eliza_brings_who_they_are_and_how_they_talk() {
+fn eliza_biography_style_and_examples_are_imported() {
     let card = card(&json!({
         "name": "Elm", "bio": ["Keeps tea.", "Counts cups."], "lore": ["Born by the sea."],
         "messageExamples": [[
@@ -230,7 +231,7 @@ fn eliza_brings_who_they_are_and_how_they_talk() {
 }
 
 #[test]
-fn agnai_brings_its_memory_book_and_its_note() {
+fn agnai_memory_book_and_note_are_imported() {
     let card = card(&json!({
         "name": "Elm", "greeting": "Hm.",
         "persona": { "kind": "boostyle", "attributes": { "likes": ["tea", "rain"], "age": ["40"] } },
@@ -256,7 +257,7 @@ fn agnai_brings_its_memory_book_and_its_note() {
 }
 
 #[test]
-fn examples_of_pygmalion_know_who_speaks() {
+fn you_in_pygmalion_examples_becomes_the_user_macro() {
     let card = card(&json!({
         "char_name": "Elm", "char_persona": "Keeps tea.", "char_greeting": "Hm.",
         "example_dialogue": "You: Tea?\nElm: Always.\n<START>\nYou: Now?\n{{char}}: Now.",
@@ -268,7 +269,7 @@ fn examples_of_pygmalion_know_who_speaks() {
 }
 
 #[test]
-fn a_list_holds_as_many_characters_as_it_has() {
+fn every_character_in_a_list_is_read() {
     let profiles = json!([
         { "realname": "Ann Holm", "username": "ann", "bio": "Nurse.", "persona": "Ann asks first.", "age": 41,
           "interested_topics": ["health"] },
@@ -298,7 +299,7 @@ fn a_list_holds_as_many_characters_as_it_has() {
 }
 
 #[test]
-fn what_is_no_character_is_named_for_what_it_is() {
+fn a_file_that_is_not_a_character_is_identified_in_the_error() {
     for (json, what) in [
         (json!({ "entries": {} }), "a lorebook"),
         (
@@ -331,7 +332,7 @@ fn what_is_no_character_is_named_for_what_it_is() {
 }
 
 #[test]
-fn a_name_outside_counts_where_the_card_has_none() {
+fn the_top_level_name_is_used_if_the_data_has_none() {
     let mut json = v3();
     json["data"]["name"] = json!(" ");
     assert_eq!(why(&json), CardError::NoName.to_string());
@@ -343,7 +344,7 @@ fn a_name_outside_counts_where_the_card_has_none() {
 }
 
 #[test]
-fn a_card_that_says_nothing_and_a_name_that_is_cut_are_noted() {
+fn empty_cards_truncated_names_and_unknown_macros_get_warnings() {
     let noted = |json: &Value| card(json).warnings().join("\n");
     assert!(noted(&json!({ "name": "Bo" })).contains("nothing but"));
     let long = format!("Keeper of the {}", "Last ".repeat(20));
@@ -354,7 +355,7 @@ fn a_card_that_says_nothing_and_a_name_that_is_cut_are_noted() {
 }
 
 #[test]
-fn a_jpeg_may_have_an_archive_behind_it() {
+fn an_archive_appended_to_a_jpeg_is_read() {
     let jpeg = [0xff, 0xd8, 0xff, 0xe0, 1, 2, 3, 0xff, 0xd9];
     let archive = charx(&[("card.json", v3().to_string().as_bytes())]);
     let card = read_card(&[jpeg.as_slice(), &archive].concat()).unwrap();
@@ -369,7 +370,7 @@ fn a_jpeg_may_have_an_archive_behind_it() {
 }
 
 #[test]
-fn a_lorebook_may_come_out_of_a_card() {
+fn a_lorebook_can_be_read_from_a_card() {
     let bytes = png(&[text_chunk("ccv3", &super::base64(&v3()))]);
     assert_eq!(read_lorebook(&bytes).unwrap().name(), "The coast");
 }

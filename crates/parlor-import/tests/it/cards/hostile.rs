@@ -17,7 +17,7 @@ fn error(bytes: &[u8]) -> String {
 }
 
 #[test]
-fn what_is_no_card_says_so() {
+fn a_file_without_a_card_gives_a_clear_error() {
     for bytes in [b"".as_slice(), b"GIF89a", b"[1]", b"name: Bo"] {
         assert_eq!(read_card(bytes).unwrap_err(), CardError::Unknown);
     }
@@ -30,7 +30,7 @@ fn what_is_no_card_says_so() {
 }
 
 #[test]
-fn a_chunk_with_a_wrong_sum_is_refused() {
+fn a_chunk_with_a_wrong_checksum_is_refused() {
     let mut bytes = png(&[text_chunk("chara", &base64(&v2()))]);
     bytes[60] ^= 1;
     assert!(
@@ -61,7 +61,7 @@ fn a_picture_that_is_cut_off_is_refused_at_every_byte() {
 }
 
 #[test]
-fn a_picture_of_monstrous_size_is_left_out() {
+fn a_picture_with_absurd_dimensions_is_left_out() {
     let text = text_chunk("chara", &base64(&v2()));
     for (width, height) in [(2_000_000_000, 2_000_000_000), (0, 5), (9_000, 1)] {
         let card = read_card(&png_of_size(width, height, std::slice::from_ref(&text))).unwrap();
@@ -75,14 +75,14 @@ fn a_picture_of_monstrous_size_is_left_out() {
 }
 
 #[test]
-fn a_packed_text_can_not_grow_without_end() {
+fn a_compression_bomb_in_a_text_chunk_is_refused() {
     let bomb = deflated(&vec![b'A'; 64 << 20]);
     let ztxt = chunk(b"zTXt", &[b"chara\0\0".as_slice(), &bomb].concat());
     assert!(error(&png(&[ztxt])).contains("too large"));
 }
 
 #[test]
-fn an_archive_can_not_grow_without_end() {
+fn a_zip_bomb_is_refused() {
     let bomb = vec![b' '; 64 << 20];
     let bytes = charx(&[("card.json", &bomb)]);
     assert!(bytes.len() < 1 << 20);
@@ -120,7 +120,7 @@ fn an_archive_of_countless_files_is_refused() {
 }
 
 #[test]
-fn paths_that_lead_out_of_an_archive_lead_nowhere() {
+fn paths_outside_the_archive_are_not_followed() {
     for path in [
         "../../etc/passwd",
         "/etc/passwd",
@@ -158,7 +158,7 @@ fn a_link_in_an_archive_is_not_followed() {
 }
 
 #[test]
-fn two_files_of_one_name_are_refused() {
+fn two_files_with_the_same_name_are_refused() {
     let json = v2().to_string();
     let mut bytes = charx(&[("card.json", json.as_bytes()), ("card.jsom", b"{}")]);
     while let Some(at) = bytes.windows(9).position(|w| w == b"card.jsom") {
@@ -193,7 +193,7 @@ fn an_encrypted_archive_is_refused() {
 }
 
 #[test]
-fn json_may_not_be_nested_without_end() {
+fn deeply_nested_json_is_refused() {
     let deep = format!(
         r#"{{"name":"Bo","x":{}1{}}}"#,
         "[".repeat(100_000),
@@ -205,7 +205,7 @@ fn json_may_not_be_nested_without_end() {
 }
 
 #[test]
-fn what_is_too_large_says_how_large_it_may_be() {
+fn the_error_for_an_oversized_file_states_the_limit() {
     let large = vec![b' '; limits::FILE_BYTES_MAX + 1];
     assert_eq!(
         error(&large),
@@ -253,7 +253,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
 
     #[test]
-    fn no_damage_makes_reading_fail_badly(
+    fn a_damaged_file_never_causes_a_panic(
         file in 0_usize..4,
         damage in proptest::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..12),
         cut in proptest::option::weighted(0.2, any::<prop::sample::Index>()),
@@ -270,7 +270,7 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_reading_fail_badly(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_never_cause_a_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
         for head in [b"\x89PNG\r\n\x1a\n".as_slice(), b"PK\x03\x04", b"{", b""] {
             entry::card(&[head, &bytes].concat());
         }
@@ -278,7 +278,7 @@ proptest! {
 }
 
 #[test]
-fn a_lone_half_of_a_character_does_no_harm() {
+fn a_lone_surrogate_is_tolerated() {
     let text = br#"{"name":"Bo","first_mes":"a\ud83d b","extensions":{"x":"\udc00"}}"#;
     let card = read_card(text).unwrap();
     assert!(card.to_v3_json().contains(r#""\udc00""#));

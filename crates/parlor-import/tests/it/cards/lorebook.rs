@@ -13,7 +13,7 @@ use uuid::Uuid;
 
 const AMPLE: usize = 4_000;
 
-/// A card with these entries; what an entry leaves out is filled in.
+/// Returns a card with these entries, filling in any required fields that they lack.
 fn with_book(entries: Value, book: Value) -> Card {
     let mut json = v3();
     let mut entries = entries;
@@ -126,7 +126,7 @@ fn insertion_order_decides_what_comes_first() {
 }
 
 #[test]
-fn over_the_budget_the_lowest_priority_goes_first() {
+fn the_lowest_priority_is_dropped_first_when_over_budget() {
     let text = |word: &str| format!("{word} {}", "x".repeat(35));
     let card = with_book(
         json!([
@@ -146,7 +146,7 @@ fn over_the_budget_the_lowest_priority_goes_first() {
 }
 
 #[test]
-fn an_entry_may_bring_up_others_where_the_book_allows_it() {
+fn an_entry_activates_others_if_the_book_scans_recursively() {
     let entries = || {
         json!([
             { "keys": ["lamp"], "content": "It burns oil. {{// ghost}}{{hidden_key:cellar}}" },
@@ -210,7 +210,7 @@ fn a_pattern_that_needs_backtracking_is_reported_and_ignored() {
 }
 
 #[test]
-fn patterns_that_cant_be_used_count_as_well() {
+fn invalid_patterns_count_towards_the_limit() {
     let broken: Vec<String> = (0..100).map(|n| format!("{n}(")).collect();
     let card = with_book(
         json!([
@@ -223,7 +223,7 @@ fn patterns_that_cant_be_used_count_as_well() {
 }
 
 #[test]
-fn decorators_say_more_of_when() {
+fn decorators_restrict_when_an_entry_is_active() {
     let card =
         |content: &str| with_book(json!([{ "keys": ["lamp"], "content": content }]), json!({}));
     let said = |content: &str, said: u32| {
@@ -307,7 +307,7 @@ fn lore_goes_where_the_entry_or_its_decorators_say_with_macros_filled() {
 }
 
 #[test]
-fn what_a_conversation_is_about_brings_lore_up_before_anything_is_said() {
+fn the_topic_activates_lore_before_anything_is_said() {
     let card = with_book(json!([{ "keys": ["lamp"], "content": "A" }]), json!({}));
     let mut prompt = prompt(card, &[]);
     assert!(lore_for(&prompt).is_empty());
@@ -338,7 +338,7 @@ fn sillytavern(keys: &Value, content: &str, settings: &Value) -> Value {
 }
 
 #[test]
-fn in_sillytaverns_entries_only_what_stands_between_slashes_is_a_pattern() {
+fn sillytavern_keys_are_patterns_only_between_slashes() {
     let card = |key: &str| {
         with_book(
             json!([sillytavern(&json!([key]), "A", &json!({}))]),
@@ -415,7 +415,7 @@ fn with_dice(card: &Card, event: u128) -> Vec<String> {
 }
 
 #[test]
-fn an_entry_is_told_as_often_as_it_says_and_a_seed_repeats() {
+fn an_entry_is_active_with_its_probability_and_the_same_seed_repeats() {
     let entry = |content: &str, settings: Value| sillytavern(&json!(["lamp"]), content, &settings);
     let card = with_book(
         json!([
@@ -433,12 +433,12 @@ fn an_entry_is_told_as_often_as_it_says_and_a_seed_repeats() {
         assert_eq!(told[0], "always");
         often += usize::from(told[1..] == ["often"]);
     }
-    // 700 expected, standard deviation 14.5: five of them either way.
+    // The expected count is 700, with a standard deviation of 14.5. Allow five deviations either way.
     assert!((627..=773).contains(&often), "{often}");
 }
 
 #[test]
-fn of_a_group_one_entry_is_told() {
+fn only_one_entry_of_a_group_is_active() {
     let entry = |content: &str, settings: Value| {
         let mut settings = settings;
         settings["group"] = json!("weather, mood");
@@ -468,7 +468,7 @@ fn of_a_group_one_entry_is_told() {
 }
 
 #[test]
-fn a_key_may_name_who_speaks() {
+fn a_key_may_name_a_speaker_with_a_macro() {
     let card = with_book(
         json!([
             { "keys": ["{{user}}"], "content": "user" },
@@ -488,7 +488,7 @@ fn a_key_may_name_who_speaks() {
 }
 
 #[test]
-fn entries_say_how_deep_they_go_and_whose_words_they_are() {
+fn entries_set_their_depth_and_role() {
     let entry = |settings: Value| sillytavern(&json!(["lamp"]), "A", &settings);
     let card = with_book(
         json!([
@@ -513,7 +513,7 @@ fn entries_say_how_deep_they_go_and_whose_words_they_are() {
 }
 
 #[test]
-fn the_note_of_a_card_goes_among_the_lines() {
+fn a_depth_prompt_is_inserted_among_the_lines() {
     let mut json = v3();
     json["data"]["extensions"]["depth_prompt"] =
         json!({ "prompt": "{{char}} is tired.", "depth": 1, "role": "system" });
@@ -526,7 +526,7 @@ fn the_note_of_a_card_goes_among_the_lines() {
 }
 
 #[test]
-fn one_long_entry_silences_nobody_and_a_constant_one_speaks() {
+fn a_long_entry_does_not_displace_others_and_is_truncated_if_constant() {
     let long = "The old harbour has many stones. ".repeat(600);
     let card = with_book(
         json!([
@@ -550,7 +550,7 @@ fn one_long_entry_silences_nobody_and_a_constant_one_speaks() {
 }
 
 #[test]
-fn what_nothing_brings_up_is_said() {
+fn unreachable_entries_and_unsupported_settings_get_warnings() {
     let card = with_book(
         json!([
             { "content": "A", "name": "Lost" },
@@ -570,11 +570,11 @@ fn what_nothing_brings_up_is_said() {
     );
 }
 
-/// A debug build on a busy machine has to stay below it as well.
+/// Generous enough for a debug build on a busy machine.
 const IN_TIME: Duration = Duration::from_secs(30);
 
 #[test]
-fn a_book_made_to_cost_time_costs_little() {
+fn a_book_designed_to_be_slow_is_searched_quickly() {
     let evil = [
         r"(a+)+$",
         r"(a|aa)+$",
@@ -609,7 +609,7 @@ fn a_book_made_to_cost_time_costs_little() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
     #[test]
-    fn no_book_makes_the_search_fail(
+    fn no_book_makes_the_search_panic(
         keys in proptest::collection::vec(r"[a-c()|*+?\\\[\]{}1-3.^$/é ]{0,12}", 0..6),
         content in r"(@@@?(depth|role|scan_depth|is_greeting|activate_only_every|additional_keys|x)( ?-?[0-9a-c,]{0,4})?\n){0,4}[a-c é]{0,10}",
         line in "[a-cé ]{0,30}",

@@ -68,7 +68,7 @@ fn pick_stays_the_same_for_a_whole_conversation() {
 }
 
 #[test]
-fn a_die_has_as_many_sides_as_it_says() {
+fn a_roll_stays_within_the_sides_of_the_die() {
     let rolls = |text: &str| -> Vec<u32> {
         (0..300)
             .map(|event| filling(event).fill("x", text).parse().unwrap())
@@ -102,7 +102,7 @@ fn several_dice_are_summed_up() {
 }
 
 #[test]
-fn what_cards_of_sillytavern_use_is_known() {
+fn sillytavern_macros_are_supported() {
     assert_eq!(fill("a{{newline}}b{{noop}}c"), "a\nbc");
     assert_eq!(fill("a\n\n{{trim}}\n\nb"), "ab");
     assert_eq!(
@@ -118,12 +118,12 @@ fn what_cards_of_sillytavern_use_is_known() {
 }
 
 #[test]
-fn reverse_turns_its_argument_around() {
+fn reverse_reverses_its_argument() {
     assert_eq!(fill("{{reverse:aé👩‍🚀z}}"), "z👩‍🚀éa");
 }
 
 #[test]
-fn what_is_no_macro_stays() {
+fn text_that_is_not_a_macro_is_unchanged() {
     for text in [
         "{{unknown}}",
         "{{",
@@ -152,7 +152,7 @@ fn a_text_of_nothing_but_braces_takes_no_time() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(500))]
     #[test]
-    fn no_text_makes_filling_fail(text in r#"(\{\{|\}\}|:|,|\\|char|user|random|pick|roll|trim|time_utc|reverse|//|é|<|>|\n|2d6| ){0,60}"#) {
+    fn no_text_makes_expansion_panic(text in r#"(\{\{|\}\}|:|,|\\|char|user|random|pick|roll|trim|time_utc|reverse|//|é|<|>|\n|2d6| ){0,60}"#) {
         let _ = fill(&text);
     }
 }

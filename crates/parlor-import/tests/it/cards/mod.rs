@@ -1,5 +1,5 @@
-//! Character cards: what is read, what comes out again, and what a hostile one can't do. The files
-//! are made here, byte by byte, without the code under test.
+//! Tests for importing and exporting character cards, including hostile ones. The files are built here byte by byte,
+//! without the code under test.
 
 mod export;
 mod files;
@@ -58,7 +58,7 @@ pub(super) fn v2() -> Value {
     })
 }
 
-/// A card of version 3, with what only that one has.
+/// A version 3 card, with the fields that only that version has.
 pub(super) fn v3() -> Value {
     let mut card = v2();
     card["spec"] = json!("chara_card_v3");

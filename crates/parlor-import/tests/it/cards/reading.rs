@@ -104,7 +104,7 @@ fn a_picture_holds_a_card_in_any_kind_of_text_chunk() {
 }
 
 #[test]
-fn ccv3_wins_over_chara_wherever_it_stands() {
+fn ccv3_takes_precedence_over_chara_in_any_order() {
     let old = text_chunk("chara", &base64(&v2()));
     let new = text_chunk("ccv3", &base64(&v3()));
     for chunks in [[old.clone(), new.clone()], [new, old]] {
@@ -114,7 +114,7 @@ fn ccv3_wins_over_chara_wherever_it_stands() {
 }
 
 #[test]
-fn a_broken_ccv3_gives_way_to_chara_and_says_so() {
+fn a_broken_ccv3_falls_back_to_chara_with_a_warning() {
     let chunks = [
         text_chunk("ccv3", b"%%%"),
         text_chunk("chara", &base64(&v2())),
@@ -174,7 +174,7 @@ fn an_archive_holds_the_card_and_its_icon() {
 }
 
 #[test]
-fn a_picture_may_stand_in_the_text_itself() {
+fn a_picture_may_be_embedded_as_a_data_uri() {
     let mut json = v3();
     let jpeg = [0xff, 0xd8, 0xff, 0xe0, 1, 2, 3];
     let uri = |media: &str, bytes: &[u8]| {
@@ -195,7 +195,7 @@ fn a_picture_may_stand_in_the_text_itself() {
 }
 
 #[test]
-fn a_name_becomes_what_a_world_allows() {
+fn a_name_is_adjusted_to_what_a_world_allows() {
     let name = |name: &str| {
         let card = card(&json!({ "name": name }));
         (card.name(), card.slug().to_string())

@@ -36,7 +36,7 @@ fn a_nickname_is_no_longer_than_a_name() {
 }
 
 #[test]
-fn instructions_may_quote_the_programs_own() {
+fn a_system_prompt_may_include_the_default_one() {
     let text = card(&v3()).system(&filling(1), "Be yourself.").unwrap();
     assert_eq!(text, "Be yourself. Never mention the sea.");
     assert_eq!(
@@ -83,7 +83,7 @@ fn a_card_without_greetings_greets_nobody() {
 }
 
 #[test]
-fn examples_are_parted_and_know_who_speaks() {
+fn examples_are_split_and_attributed_to_their_speakers() {
     let mut json = v3();
     json["data"]["mes_example"] = json!(
         "<START>\n{{user}}: Is it far?\n{{char}}: Far enough.\nTake a coat.\n<start>\nMarla: Hm: {{user}}.\n<START>\n"

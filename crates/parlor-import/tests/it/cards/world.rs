@@ -45,7 +45,7 @@ fn read(world: &str, file: Vec<u8>) -> Result<World, String> {
 }
 
 #[test]
-fn a_character_of_a_world_is_who_its_card_says() {
+fn a_world_character_takes_its_persona_from_its_card() {
     let world = read(WORLD, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
     let marla = world.named("Marla Quince").unwrap();
     assert!(
@@ -66,14 +66,14 @@ fn a_character_of_a_world_is_who_its_card_says() {
 }
 
 #[test]
-fn what_the_file_says_counts_before_the_card() {
+fn the_world_file_takes_precedence_over_the_card() {
     let world = WORLD.replace("likes", "persona = \"A baker.\"\nlikes");
     let world = read(&world, png(&[text_chunk("ccv3", &base64(&v3()))])).unwrap();
     assert_eq!(world.named("Marla Quince").unwrap().persona, "A baker.");
 }
 
 #[test]
-fn a_bad_card_is_a_problem_with_its_place() {
+fn a_bad_card_is_reported_with_its_location() {
     let problem = read(WORLD, b"GIF89a".to_vec()).unwrap_err();
     assert!(
         problem.starts_with(
@@ -90,7 +90,7 @@ fn a_bad_card_is_a_problem_with_its_place() {
 }
 
 #[test]
-fn a_lorebook_joins_a_character_with_and_without_a_card() {
+fn a_lorebook_is_added_to_characters_with_and_without_a_card() {
     let world = WORLD.replace(
         "name = \"Ada\"",
         "name = \"Ada\"\npersona = \"A baker.\"\nlorebooks = [\"lore/harbour.json\"]",
@@ -113,7 +113,7 @@ fn a_lorebook_joins_a_character_with_and_without_a_card() {
 }
 
 #[test]
-fn a_file_of_another_kind_is_named_where_it_stands() {
+fn a_wrong_or_missing_file_is_reported() {
     let problem = read(WORLD, HARBOUR.into()).unwrap_err();
     assert!(
         problem.starts_with("coast.toml:8:8: ") && problem.contains("but a lorebook"),
@@ -128,7 +128,7 @@ fn a_file_of_another_kind_is_named_where_it_stands() {
 }
 
 #[test]
-fn what_of_a_card_is_not_used_is_a_remark_on_the_world() {
+fn unused_parts_of_a_card_are_reported_as_remarks() {
     let mut json = v3();
     json["data"]["character_book"]["entries"][0]["content"] = "whale ".repeat(2_000).into();
     let world = read(WORLD, png(&[text_chunk("ccv3", &base64(&json))])).unwrap();
@@ -142,7 +142,7 @@ fn what_of_a_card_is_not_used_is_a_remark_on_the_world() {
 }
 
 #[test]
-fn names_of_every_script_need_no_slug_by_hand() {
+fn slugs_are_derived_from_names_in_any_script() {
     let cast = |names: &[&str]| {
         let named = names
             .iter()
