@@ -82,6 +82,7 @@ impl Cascade {
         if all < 2 {
             return 0.0;
         }
+
         let mut below = vec![1_u64; all];
         let mut sum = 0.0;
         for index in (1..all).rev() {
@@ -111,12 +112,12 @@ mod tests {
         let star = cascade(&[(7, 7), (1, 7), (2, 7), (3, 7)]);
         let shape = (star.scale(), star.depth(), star.breadth());
         assert_eq!(shape, (4, 1, 3));
-        // Three ways of 1 and three of 2.
+        // Three paths of length 1, and three of length 2.
         assert!((star.virality() - 1.5).abs() < 1e-12);
         let chain = cascade(&[(7, 7), (1, 7), (2, 1), (3, 2)]);
         let shape = (chain.scale(), chain.depth(), chain.breadth());
         assert_eq!(shape, (4, 3, 1));
-        // Three ways of 1, two of 2, one of 3.
+        // Three paths of length 1, two of length 2 and one of length 3.
         assert!((chain.virality() - 10.0 / 6.0).abs() < 1e-12);
         assert_eq!(chain.levels(), [1, 1, 1, 1]);
         assert_eq!(cascade(&[(7, 7)]).virality(), 0.0);

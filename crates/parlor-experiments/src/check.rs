@@ -47,12 +47,14 @@ pub fn load(
     if !form.is_good() {
         return Err(form.into_problems(file));
     }
+
     let files = NamedFiles::new(file, read);
     let study = study(&mut form, &schema, &files);
     if let Some(study) = &study {
         idle_settings::refuse(&mut form, study);
         check_outcome(&mut form, study);
     }
+
     let (elsewhere, notes) = files.into_findings();
     match study {
         Some(study) if form.is_good() && elsewhere.is_empty() => Ok(Study { notes, ..study }),
@@ -71,10 +73,12 @@ fn study(form: &mut LocatedFile<'_>, schema: &Value, files: &NamedFiles<'_>) -> 
         let help = Slug::of_name(&file.experiment.name).map(|slug| format!("for example '{slug}'"));
         form.blame("/experiment/name", invalid.to_string(), help);
     });
+
     let base = Builder::new(&file, files).experiment();
     let base = base.map_err(|mistakes| mistakes.into_iter().for_each(|one| blame(form, one)));
     let axes = sweep::axes(form, schema, &json, &file)?;
     let experiment = base.ok()?;
+
     let conditions = if axes.is_empty() {
         let values = Vec::new();
         vec![Condition { values, experiment }]
@@ -106,6 +110,7 @@ fn check_outcome(form: &mut LocatedFile<'_>, study: &Study) {
     if all.contains_key(outcome) {
         return;
     }
+
     let subjects: indexmap::IndexSet<_> = all.keys().map(|one| one.about.as_str()).collect();
     let help = if subjects.contains(outcome.about.as_str()) {
         let own = all.keys().filter(|one| one.about == outcome.about);

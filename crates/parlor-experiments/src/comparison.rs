@@ -32,7 +32,8 @@ pub struct Comparison {
     /// By measure and condition.
     pub(crate) curves: IndexMap<Measure, BTreeMap<usize, MeanCurve>>,
     pub(crate) runs: u32,
-    /// How many answered and how many were asked in all repetitions, by question and condition.
+    /// The numbers of accounts that answered and that were asked, summed over all repetitions, by question and
+    /// condition.
     pub(crate) turnout: BTreeMap<String, BTreeMap<usize, [usize; 2]>>,
 }
 
@@ -84,6 +85,7 @@ impl Comparison {
             let curve = curves.entry(condition).or_default();
             points.for_each(|(at_ms, value)| curve.entry(at_ms).or_default().add(value));
         };
+
         for (index, post) in plan.posts.iter().enumerate() {
             if outcome.posts[index].author.is_none() {
                 continue;
@@ -99,6 +101,7 @@ impl Comparison {
             let scale = samples.map(|one| (one.at_ms, one.scale.into()));
             add(&post.name, "scale", &mut before.chain(scale));
         }
+
         if !outcome.climate.is_empty() {
             let all = outcome.climate.iter().filter(|one| one.group.is_none());
             let mut means = all.clone().map(|one| (one.at_ms, one.mean));
@@ -205,6 +208,7 @@ fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
             asked.entry(key).or_default().push(value);
         }
     }
+
     let mut measures = Vec::new();
     for ((survey, question, at_ms), values) in asked {
         let survey = &plan.surveys[survey];

@@ -5,7 +5,7 @@ use crate::plan::{Experiment, InterventionAction, Study};
 use parlor_engine::settings::feed::By;
 use parlor_model::world::check::LocatedFile;
 
-/// Settings, when they have an effect, and the remedy.
+/// The paths of some settings, a test for whether they have an effect, and the advice to give if they don't.
 type Requirement = (
     &'static [&'static str],
     fn(&Experiment) -> bool,
@@ -84,6 +84,7 @@ pub(super) fn refuse(form: &mut LocatedFile<'_>, study: &Study) {
         if study.plans().any(has_effect) {
             continue;
         }
+
         for path in *paths {
             let written = Some(format!("/{}", path.replace('.', "/")))
                 .filter(|pointer| form.json().pointer(pointer).is_some());

@@ -1,6 +1,6 @@
-//! Experiments with a simulated crowd: a file says who there is, who follows whom, what is posted and what is
-//! done about it; a run gives how far each post got. People read and react by the same rules as the bots of a
-//! living world ([`parlor_engine::settings::feed`]).
+//! Experiments with a simulated crowd. A file describes the population, who follows whom, what is posted and which
+//! interventions are made; a run reports how far each post spread. Accounts read and react by the same rules as the
+//! bots of a live world ([`parlor_engine::settings::feed`]).
 //!
 //! ```text
 //! file ──▶ load ──▶ Study { conditions } ──▶ Experiment::run(seed) ──▶ RunOutcome ──▶ tables

@@ -1,4 +1,4 @@
-//! The measures that a study can have, and what they are called in words.
+//! The measures that a study can have, and their human-readable titles.
 
 use crate::file::{AccountState, Measure};
 use crate::plan::{Experiment, Study};
@@ -84,6 +84,7 @@ pub(crate) fn titles(study: &Study) -> IndexMap<Measure, String> {
     let mut add = |about: &str, name: &str, title: String| {
         all.entry(Measure::new(about, name)).or_insert(title);
     };
+
     for plan in study.plans() {
         for (question, about, when) in questions(plan) {
             for (name, title) in of_question(plan, question) {

@@ -103,6 +103,7 @@ impl<'a> NamedFiles<'a> {
             let rest = LineFinding::new(next.line, message, "fix those above, and check again");
             findings.splice(REPORTED_MAX.., [rest]);
         }
+
         let mut problems = self.problems.borrow_mut();
         for finding in findings {
             let problem = FileProblem {

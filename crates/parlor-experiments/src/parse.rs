@@ -1,4 +1,4 @@
-//! From the JSON of an experiment file to its tables, with their defaults.
+//! Deserializes the JSON of an experiment file into its tables, filling in defaults.
 
 use crate::build::Mistake;
 use crate::file::{ExperimentFile, feed_defaults};

@@ -19,7 +19,7 @@ pub struct Study {
     pub about: String,
     /// The measure that answers it, if the file names one.
     pub outcome: Option<Measure>,
-    /// It is replayed from the replies of an older version, which repetitions share.
+    /// True if the study is replayed from replies stored by an older version, in which all repetitions share them.
     pub shares_replies: bool,
     pub seed: u64,
     /// How many times each condition is run.
@@ -34,7 +34,7 @@ pub struct Study {
 }
 
 impl Study {
-    /// Runs it as older versions did, so that their stored replies fit its prompts.
+    /// Makes the study run as it did in older versions, so that the replies they stored match its prompts.
     pub fn replay_shared_replies(&mut self) {
         self.shares_replies = true;
         for condition in &mut self.conditions {
@@ -88,7 +88,7 @@ pub struct Experiment {
     pub follows: GraphPlan,
     /// The initial rules for posting and reading.
     pub feed: Feed,
-    /// The tracked posts, sorted by posting time.
+    /// The tracked posts in the order of the file, followed by the corrections, sorted by time.
     pub posts: Vec<TrackedPost>,
     /// The interventions, sorted by time.
     pub interventions: Vec<Intervention>,

@@ -31,6 +31,7 @@ impl Population {
         let mut members = vec![Vec::new(); plan.groups.len()];
         let mut groups = Vec::with_capacity(plan.accounts as usize);
         let mut interests = Vec::with_capacity(plan.accounts as usize * plan.topics.len());
+
         for account in 0..plan.accounts {
             let profile = plan.roster.as_ref().zip(plan.profile(account));
             let drawn = weighted(plan.groups.iter().map(|g| g.share), whole, &mut sorter);
@@ -38,6 +39,7 @@ impl Population {
             let group = named.unwrap_or(drawn);
             members[group].push(account);
             groups.push(u16::try_from(group).unwrap_or(0));
+
             // Accounts whose profile lists interests get no random variation.
             let has_own = profile.is_some_and(|(_, own)| !own.interests.is_empty());
             let spread = if has_own { 0.0 } else { plan.spread };
@@ -52,6 +54,7 @@ impl Population {
                 }
             }
         }
+
         let mut sum = 0.0;
         let active = members.iter().zip(&plan.groups).map(|(members, group)| {
             sum += members.len() as f64 * group.activity;
@@ -66,16 +69,22 @@ impl Population {
             interests,
             topics: plan.topics.len(),
         };
+
+        people.assign_kinds(plan, dice);
+        people
+    }
+
+    /// Draws the accounts that participants decide for, and then, from the rest, those that a model decides for.
+    fn assign_kinds(&mut self, plan: &Experiment, dice: &Dice) {
         let reserved = plan.participants.iter();
         let reserved = reserved.map(|reserved| (&reserved.who, AccountKind::Person));
         for (who, kind) in reserved.chain([(&plan.thinking.who, AccountKind::Model)]) {
             let mut roll = dice.roll(&format!("experiment.kind.{}", kind.name()));
-            let is_free = |account: u32| people.kinds[account as usize] == AccountKind::Rules;
-            for account in people.sample(who, is_free, &mut roll) {
-                people.kinds[account as usize] = kind;
+            let is_free = |account: u32| self.kinds[account as usize] == AccountKind::Rules;
+            for account in self.sample(who, is_free, &mut roll) {
+                self.kinds[account as usize] = kind;
             }
         }
-        people
     }
 
     /// Samples the accounts that fit, sorted by number. With the same dice, a larger sample contains a smaller one.
@@ -155,6 +164,7 @@ impl Population {
         among.retain(|one| {
             !not.contains(one) && (who.pick != Pick::LeastFollowed || followers(one) > 0)
         });
+
         let count = among.len().min(who.count as usize);
         let drawn = if who.pick == Pick::Random {
             count
@@ -162,6 +172,7 @@ impl Population {
             among.len()
         };
         draw_first(&mut among, drawn, roll);
+
         match who.pick {
             Pick::MostFollowed => among.sort_by_cached_key(|one| std::cmp::Reverse(followers(one))),
             Pick::LeastFollowed => among.sort_by_cached_key(followers),

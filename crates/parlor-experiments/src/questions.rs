@@ -1,5 +1,5 @@
-//! The questions that a run puts to language models and people, and their answers. The wording of a question and who
-//! is paid for it are up to the [`Respondents`].
+//! The questions that a run asks language models and people, and their answers. The [`Respondents`] decide how a
+//! question is worded and who answers it.
 
 use crate::file::AccountState;
 use parlor_engine::settings::feed::Reaction;
@@ -155,7 +155,7 @@ pub struct AccountPortrait {
     pub opinion: Option<(String, f64)>,
     /// The latest tracked posts it has seen, and whether it reposted each.
     pub seen: Vec<(ShownPost, bool)>,
-    /// The latest other posts it has read, oldest first. Only when it is asked for an answer.
+    /// The latest other posts it has read, oldest first. This is filled in only for [`CrowdTask::Answer`].
     pub read: Vec<ShownPost>,
     /// The latest texts it wrote.
     pub wrote: Vec<Arc<str>>,
@@ -167,7 +167,7 @@ pub struct ShownPost {
     pub author: String,
     /// The account whose repost brought it to the reader.
     pub via: Option<String>,
-    /// For a reply: to whom, and their words unless the post is a tracked one.
+    /// For a reply, the author of the parent post, and its text unless that post is tracked.
     pub answers: Option<(String, Option<Arc<str>>)>,
     /// The topic; may be empty.
     pub topic: String,

@@ -17,7 +17,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_span_has_a_unit() {
+    fn a_duration_needs_a_unit_and_must_be_in_range() {
         let cases = [
             ("0", Some(0)),
             ("90s", Some(90_000)),

@@ -107,6 +107,7 @@ fn two_sided_p(t: f64, freedom: u32) -> f64 {
         power += 2.0;
         Some(term * cos * cos * (power - 1.0) / power)
     });
+
     let rest = 1.0 - start - factor * terms.by_ref().take(freedom as usize / 2).sum::<f64>();
     if rest > 1e-6 {
         return rest.min(1.0);

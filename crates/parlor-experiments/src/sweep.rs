@@ -56,6 +56,7 @@ pub(super) fn axes(
                 continue;
             }
         };
+
         if values.is_empty() {
             form.blame(&here, "this setting has no values to try", None);
             good = false;
@@ -73,6 +74,7 @@ pub(super) fn axes(
             values: values.clone(),
         });
     }
+
     let counts = axes.iter().map(|axis| axis.values.len());
     let count = counts.fold(1, usize::saturating_mul);
     let repeats = file.experiment.repeats;
@@ -99,6 +101,7 @@ pub(super) fn conditions(
             combinations.extend(axis.values.iter().map(longer));
         }
     }
+
     let mut conditions = Vec::new();
     for values in combinations {
         let axes = axes.iter().zip(&values);
@@ -133,6 +136,7 @@ fn resolve(json: &Value, path: &str) -> Result<String, (String, Option<String>)>
         let help = suggest(table, "it begins with one of", TABLES);
         return Err((message, help));
     }
+
     let none = Value::Array(Vec::new());
     let is_list = ["groups", "survey", "posts", "interventions"].contains(&table);
     let mut pointer = format!("/{table}");

@@ -1,4 +1,4 @@
-//! The texts that accounts which follow the rules post. The rules never read them; models and people do.
+//! The texts that rule-driven accounts post. The rules never read them; only models and people do.
 
 use crate::file::WordsTable;
 use parlor_model::dice::Roll;
@@ -13,7 +13,7 @@ const STANCE_SLACK: f64 = 0.1;
 pub struct CrowdWords {
     #[serde(flatten)]
     pub settings: WordsTable,
-    /// By topic; under `None` are those for any.
+    /// The texts by topic. Those under `None` fit any topic.
     #[serde(skip)]
     stock: BTreeMap<Option<usize>, TopicTexts>,
 }
@@ -62,7 +62,8 @@ impl CrowdWords {
         self.settings.dialect.is_some() || self.texts_on(topic).is_some()
     }
 
-    /// A text near the post's stance, else one of the author's `own`, else any on the topic.
+    /// Draws a text near the post's stance if possible, otherwise one of the author's `own` texts, and otherwise any
+    /// text on the topic.
     pub(crate) fn draw(
         &self,
         own: &[Arc<str>],

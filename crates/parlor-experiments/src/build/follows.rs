@@ -15,6 +15,7 @@ impl Builder<'_> {
             None if table.file.is_some() || own.is_some() => GraphKind::Edges,
             None => GraphKind::default(),
         };
+
         let mut plan = GraphPlan {
             kind,
             degree: table.degree,
@@ -29,6 +30,7 @@ impl Builder<'_> {
             },
             shuffled: profiles.is_some(),
         };
+
         let profiles = self.file.population.file.as_deref().zip(profiles);
         match (kind, &table.file) {
             (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles, &plan.reading)

@@ -12,6 +12,7 @@ impl Builder<'_> {
         let file = self.file;
         let names = file.interventions.iter().map(|one| one.name.as_str());
         self.check_unique("interventions", names);
+
         let mut tables = Vec::with_capacity(file.interventions.len());
         for (index, table) in file.interventions.iter().enumerate() {
             let at = format!("/interventions/{index}");
@@ -23,6 +24,7 @@ impl Builder<'_> {
             self.check_unused_keys(table, &at);
             tables.push((at_ms, at, table));
         }
+
         tables.sort_by_key(|(at_ms, ..)| at_ms.unwrap_or(u64::MAX));
         for (at_ms, at, table) in tables {
             let when = self.trigger(table, &at);
@@ -50,6 +52,7 @@ impl Builder<'_> {
             let help = "add passed_on, reached, likes, depth, opinion_above or opinion_below";
             self.report(&at, "'when' waits for nothing", help);
         }
+
         let posts = &self.file.posts;
         let only = (posts.len() == 1).then(|| &posts[0].name);
         let name = when.post.as_ref().or(table.post.as_ref()).or(only);
@@ -57,6 +60,7 @@ impl Builder<'_> {
             let help = "add post = \"..\" with a name of [[posts]]";
             self.report(&at, "'when' does not say which post is counted", help);
         }
+
         let delay = when
             .delay
             .as_ref()
@@ -129,11 +133,13 @@ impl Builder<'_> {
         let group = table.group.as_deref();
         let who = self.who(experiment, table.who.as_deref(), group, None, at);
         let corrected = experiment.posts.get(post)?;
+
         if matches!(who.pick, Pick::Account(_)) && who.pick == corrected.who.pick {
             let message = "the author of the post would correct it";
             let help = "name somebody else, or write \"most-followed\"";
             self.report(format!("{at}/who"), message, help);
         }
+
         Some(TrackedPost {
             name: table.name.clone(),
             at_ms,
@@ -174,6 +180,7 @@ impl Builder<'_> {
                 &["post", "who", "group", "chance", "text", "appeal", "stance"],
             ),
         };
+
         let written = [
             ("post", table.post.is_some()),
             ("who", table.who.is_some()),

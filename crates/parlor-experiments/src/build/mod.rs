@@ -71,11 +71,13 @@ impl<'a> Builder<'a> {
         if !self.read_profiles() {
             return Err(self.mistakes);
         }
+
         self.topics = self.topics();
         let follows = self.follows();
         let named = follows.edges.as_ref().map(|edges| edges.names.len() as u32);
         let accounts = named.unwrap_or(self.accounts());
         let groups = self.groups();
+
         let mut experiment = Experiment {
             length_ms: u64::from(self.file.experiment.hours) * 3_600_000,
             every_ms: self.every(),
@@ -96,21 +98,25 @@ impl<'a> Builder<'a> {
             surveys: Vec::new(),
             ends_with_survey: false,
         };
+
         let opinion = self.file.behaviour.opinion.as_ref();
         if let Some(topic) = opinion.and_then(|rules| rules.topic.as_ref()) {
             self.topic("/behaviour/opinion/topic".to_owned(), topic);
         }
-        let by_default = if self.names_thresholds() {
+
+        let default_rule = if self.names_thresholds() {
             SharingRule::Threshold
         } else {
             SharingRule::Chance
         };
-        experiment.behaviour.rule.get_or_insert(by_default);
+        experiment.behaviour.rule.get_or_insert(default_rule);
+
         self.posts(&mut experiment);
         self.interventions(&mut experiment);
         self.questions(&mut experiment);
         self.words(&mut experiment);
         self.check_limits(&experiment);
+
         if self.mistakes.is_empty() {
             Ok(experiment)
         } else {
@@ -259,6 +265,7 @@ impl<'a> Builder<'a> {
                 account.map_or(Pick::Random, Pick::Account)
             }
         };
+
         let index = self.group_named(experiment, group, at);
         if index.is_some() && matches!(pick, Pick::Account(_)) {
             let message = "a named account can't be combined with a group";
@@ -281,6 +288,7 @@ impl<'a> Builder<'a> {
         let more: f64 = own.filter_map(|own| Some(own.activity? - active)).sum();
         let hours = experiment.length_ms as f64 / 3_600_000.0;
         let hours = hours * (f64::from(experiment.accounts) * active + more);
+
         let most = |key: &str, first: f64| {
             let interventions = experiment.interventions.iter();
             let changes = interventions.filter_map(|one| match &one.act {
@@ -298,6 +306,7 @@ impl<'a> Builder<'a> {
                 self.report(format!("/feed/{key}_per_hour"), message, help);
             }
         }
+
         if experiment.accounts as usize * experiment.topics.len() > INTERESTS_MAX {
             let accounts = experiment.accounts as usize;
             let topics = experiment.topics.len();
@@ -310,7 +319,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// A moment within the experiment; `None` = never.
+    /// Parses a time within the experiment. Returns `None` for "never".
     fn moment(&mut self, pointer: &str, text: &str) -> Option<u64> {
         if text == "never" {
             return None;

@@ -19,7 +19,7 @@ fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone)
 }
 
 impl Builder<'_> {
-    /// False when the file names profiles that can't be used.
+    /// Loads the profiles, if the file names any. Returns false if they can't be used.
     pub(super) fn read_profiles(&mut self) -> bool {
         let Some(file) = &self.file.population.file else {
             return true;
@@ -85,11 +85,13 @@ impl Builder<'_> {
         if tables.is_empty() {
             tables.push(GroupTable::default());
         }
+
         self.check_unique("groups", tables.iter().map(|group| group.name.as_str()));
         if tables.iter().all(|group| group.share <= 0.0) {
             let message = "nobody belongs to any group";
             self.report("/groups/0/share", message, "write a share above 0");
         }
+
         let group = |group: GroupTable| PopulationGroup {
             share: group.share,
             activity: group.activity,
@@ -122,6 +124,7 @@ impl Builder<'_> {
             Some(LineFinding::new(own.line, message, help))
         });
         self.files.blame(file, unknown.collect());
+
         let topic = |name: &String| index_of(name, self.topics.iter()).unwrap_or(0);
         Some(Roster {
             groups: indices.iter().map(|index| index.unwrap_or(0)).collect(),
@@ -139,6 +142,7 @@ impl Builder<'_> {
         if accounts.iter().all(|own| own.persona.is_empty()) {
             return;
         }
+
         let lacks = accounts.iter().filter(|own| {
             // An account without a group may be assigned to any of them.
             let groups = own.group.map_or(&experiment.groups[..], |group| {

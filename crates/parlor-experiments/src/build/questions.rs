@@ -23,12 +23,14 @@ impl Builder<'_> {
         if let Some(table) = &file.participants {
             experiment.participants = Some(self.participants(experiment, table));
         }
+
         let names = file.survey.iter().map(|survey| survey.name.as_str());
         self.check_unique("survey", names);
         for (index, table) in file.survey.iter().enumerate() {
             let survey = self.survey(experiment, table, &format!("/survey/{index}"));
             experiment.surveys.push(survey);
         }
+
         self.check_personas(experiment);
         if experiment.asks_model() {
             for post in experiment.posts.iter().filter(|post| post.text.is_empty()) {
@@ -48,6 +50,7 @@ impl Builder<'_> {
             let help = "add share = 0.05, a group or accounts; share = 0 if that is meant";
             self.report(at, "nobody thinks", help);
         }
+
         if table
             .frame
             .as_ref()
@@ -59,9 +62,11 @@ impl Builder<'_> {
                 "put {name} in it",
             );
         }
+
         if table.opinion_question.is_some() {
             self.needs_opinions("/thinking/opinion_question".to_owned());
         }
+
         let takes = table
             .takes
             .and_then(|takes| self.moment("/thinking/takes", &takes));
@@ -93,6 +98,7 @@ impl Builder<'_> {
             self.report(at, "no account is reserved for participants", help);
         }
         self.check_count(experiment, table.count, "/participants/count".to_owned());
+
         let is_drawn = table.count.is_some() || table.group.is_some();
         let named = self.named(experiment, &table.accounts, is_drawn, at);
         let wait = table
@@ -144,6 +150,7 @@ impl Builder<'_> {
             end.or_else(|| self.moment(&format!("{at}/at/{index}"), time))
         });
         let at_ms: BTreeSet<u64> = times.collect();
+
         let names = table
             .questions
             .iter()
@@ -153,6 +160,7 @@ impl Builder<'_> {
         for (index, one) in table.questions.iter().enumerate() {
             questions.push(self.question(experiment, one, &format!("{at}/questions/{index}")));
         }
+
         self.check_count(experiment, table.sample, format!("{at}/sample"));
         let is_drawn = table.sample.is_some() || table.group.is_some();
         let who = AccountSample {
@@ -161,6 +169,7 @@ impl Builder<'_> {
             count: table.sample,
             share: 1.0,
         };
+
         let asked = if who.named.is_empty() {
             who.size(experiment.accounts as usize)
         } else {
@@ -174,6 +183,7 @@ impl Builder<'_> {
             let help = "add [thinking], or take this line out";
             self.report(format!("{at}/only_thinking"), "nobody thinks", help);
         }
+
         Survey {
             name: table.name.clone(),
             at_ms: at_ms.into_iter().collect(),
@@ -198,6 +208,7 @@ impl Builder<'_> {
             let help = "remove them, or remove 'state'";
             self.report(format!("{at}/state"), message, help);
         }
+
         let form = AnswerForm::new(&table.options, &table.scale);
         let form = form.map_err(|(message, help)| self.report(at, message, help));
         SurveyQuestion {

@@ -1,4 +1,4 @@
-//! Gives words to the accounts that follow the rules, and says so where they have none.
+//! Loads the texts that rule-driven accounts post, and adds a note if some accounts have none.
 
 use super::Builder;
 use crate::plan::Experiment;

@@ -178,13 +178,16 @@ impl<'a> Crowd<'a> {
         let outcome = &mut self.outcome.posts[index];
         (outcome.author, outcome.at_ms) = (Some(author), at_ms);
         outcome.cascade.add(author, author, at_ms);
+
         let kind = CrowdEventKind::Post;
         self.note(at_ms, kind, Some(author), None, Some(number));
         self.outcome.activity[author as usize].posted += 1;
+
         let post = self.post(author, plan.topic, Some(tracked), number, &plan.text);
         self.trackers[index].note_seen(author);
         self.trackers[index].post = Some(post);
         self.spread(author, post, at_ms);
+
         let by = author;
         let act = PostEvent { at_ms, post, by };
         for seed in seeds {
@@ -242,6 +245,7 @@ impl<'a> Crowd<'a> {
         if follower == followed || self.graph.follows(follower, followed) == follows {
             return false;
         }
+
         self.first_graph.get_or_insert_with(|| self.graph.clone());
         self.graph.set(follower, followed, follows);
         let kind = if follows {
@@ -332,7 +336,7 @@ impl<'a> Crowd<'a> {
     }
 }
 
-/// Narrows an index of something of which there are at most a few thousand.
+/// Converts an index to `u16`. There are at most a few thousand topics or tracked posts.
 fn narrow(index: usize) -> u16 {
     u16::try_from(index).unwrap_or(u16::MAX)
 }

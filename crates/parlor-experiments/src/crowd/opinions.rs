@@ -38,6 +38,7 @@ impl Opinions {
             bounded(own.unwrap_or(drawn))
         });
         let first: Vec<f32> = first.collect();
+
         let mut topics = plan.topics.iter().map(|topic| plain_name(topic));
         let index = |name: &String| topics.position(|topic| topic == plain_name(name));
         Some(Self {
@@ -80,13 +81,13 @@ impl Opinions {
             return;
         };
         let before = self.of(reader);
-        let way = stance - before;
-        let part = if way.abs() <= self.rules.confidence {
+        let distance = stance - before;
+        let factor = if distance.abs() <= self.rules.confidence {
             self.rules.rate
         } else {
             -self.rules.backfire
         };
-        self.set(reader, before + part * way);
+        self.set(reader, before + factor * distance);
     }
 
     pub(crate) fn set(&mut self, account: u32, opinion: f64) {
@@ -108,6 +109,7 @@ impl Opinions {
             ..OpinionSample::default()
         };
         let mut samples: Vec<_> = whose.map(empty).collect();
+
         // Welford's method; `sd` holds the sum of squares until the end.
         for (opinion, group) in self.now.iter().zip(groups) {
             for index in [0, usize::from(*group) + 1] {
@@ -120,6 +122,7 @@ impl Opinions {
                 sample.in_favour += u32::from(*opinion > DECIDED);
             }
         }
+
         samples.retain(|sample| sample.accounts > 0 && (count > 1 || sample.group.is_none()));
         for sample in &mut samples {
             sample.sd = (sample.sd / f64::from(sample.accounts)).sqrt();

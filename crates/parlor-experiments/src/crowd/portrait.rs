@@ -1,7 +1,7 @@
 //! Describes an account and its timeline to whoever decides for it.
 //!
-//! The description does not show how many like a post or who else passed it on. So an intervention's effects
-//! elsewhere in the crowd leave a question unchanged, and its answer can be reused.
+//! The description does not show how many accounts liked a post or who else passed it on. An intervention's effects
+//! elsewhere in the crowd therefore leave a question unchanged, and its answer can be reused.
 
 use super::{Crowd, PostEvent};
 use crate::questions::{AccountPortrait, ShownPost};
@@ -59,7 +59,7 @@ impl Crowd<'_> {
             .collect()
     }
 
-    /// The latest untracked posts that said something to an account, oldest first.
+    /// The latest untracked posts that an account has read and that have a text or a stance, oldest first.
     pub(crate) fn recently_read(&self, account: u32) -> Vec<ShownPost> {
         let read = self
             .timelines

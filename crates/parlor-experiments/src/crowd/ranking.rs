@@ -115,7 +115,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_order_is_that_of_a_living_feed(
+        fn the_order_matches_that_of_a_live_feed(
             posts in prop::collection::vec((0..5_000_u32, -1.0..1.0, 0..3_000_u32, any::<bool>()), 0..=OFFERED_MAX),
             weights in prop::array::uniform4(-3.0..3.0_f64),
         ) {

@@ -24,10 +24,12 @@ impl Crowd<'_> {
             Reaction::Repost if !self.passes(&post, dice) => Reaction::Ignore,
             other => other,
         };
+
         self.react(reader, act, reaction, at_ms);
         if reaction == Reaction::Reply {
             self.reply(reader, act.post, "", at_ms);
         }
+
         if times == 1 && self.follows_change() {
             let before = self.graph.follows(reader, post.author);
             let after = self.rules.follows_after(dice, interest, before);
@@ -61,6 +63,7 @@ impl Crowd<'_> {
             ReaderDeed::Reply => Reaction::Reply,
             ReaderDeed::Repost => Reaction::Repost,
         };
+
         let is_hidden = tracked.is_some_and(|index| self.trackers[index].hidden);
         let has_shared = tracked.is_some_and(|index| self.has_shared(reader, index));
         let is_blocked = reaction == Reaction::Repost
@@ -68,6 +71,7 @@ impl Crowd<'_> {
         if is_hidden || is_blocked {
             return false;
         }
+
         if reaction == Reaction::Reply && !text.is_empty() {
             self.reply(reader, act.post, text, at_ms);
         }
@@ -89,11 +93,13 @@ impl Crowd<'_> {
         if self.is_corrected(reader, index) {
             return Reaction::Ignore;
         }
+
         let first = if times == 1 {
             self.rules.react(dice, interest)
         } else {
             Reaction::Ignore
         };
+
         let behaviour = &self.plan.behaviour;
         let passes_on = if behaviour.has_thresholds() {
             times >= behaviour.sources && self.is_over_threshold(reader, times)
@@ -133,12 +139,14 @@ impl Crowd<'_> {
         exposure.seen += 1;
         exposure.own_group += u64::from(self.people.groups[post.author as usize] == group);
         self.outcome.activity[reader as usize].seen += 1;
+
         if let Some(opinions) = &mut self.opinions
             && (self.plan.thinking.opinion_question.is_none()
                 || self.people.kinds[reader as usize] == AccountKind::Rules)
         {
             opinions.sway(reader, act.post);
         }
+
         let Some(index) = post.tracked else {
             self.timelines.note_read(reader, act.post);
             return 1;
@@ -163,6 +171,7 @@ impl Crowd<'_> {
                 return *times;
             }
         }
+
         let corrected = self.was_shown_correction(reader, index);
         self.outcome.posts[index].reached += 1;
         self.outcome.posts[index].corrected += u32::from(corrected);
@@ -198,7 +207,7 @@ impl Crowd<'_> {
             .any(|(number, _)| self.was_shown(reader, number))
     }
 
-    /// Whether somebody has written a correction of a post, or has seen one and takes it to heart.
+    /// Whether a reader has written a correction of a post, or has seen one and accepts it.
     fn is_corrected(&self, reader: u32, index: usize) -> bool {
         self.corrections(index).any(|(number, chance)| {
             let dice = Dice::new(self.seed, key(TRACKED, narrow(number).into(), 1, reader));
@@ -238,6 +247,7 @@ impl Crowd<'_> {
                 CrowdEventKind::Repost
             }
         };
+
         post.reactions += 1;
         post.popularity = popularity(post.reactions);
         if let Some(index) = post.tracked {
@@ -249,6 +259,7 @@ impl Crowd<'_> {
             }
             self.note(at_ms, kind, Some(reader), Some(act.by), Some(index.into()));
         }
+
         if kind == CrowdEventKind::Repost {
             self.spread(reader, act.post, at_ms);
         }

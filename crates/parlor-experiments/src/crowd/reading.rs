@@ -1,4 +1,4 @@
-//! What somebody is shown when they look at their timeline.
+//! Selects the posts that a reader is shown when they open their timeline.
 
 use super::ranking::RankTournament;
 use super::{Crowd, PostEvent};
@@ -25,10 +25,12 @@ impl Crowd<'_> {
     ) {
         self.outcome.reads += 1;
         shown.clear();
+
         let mut offered = std::mem::take(&mut self.offered);
         self.gather(reader, &mut offered);
         let mut order = RankTournament::new();
         self.rank(reader, &offered, at_ms, &mut order);
+
         for next in &mut order {
             let act = offered.acts[next];
             // The same post may have arrived from several accounts.
@@ -63,10 +65,12 @@ impl Crowd<'_> {
                 .unread(reader)
                 .map(|(_, act)| self.acts[act as usize]),
         );
+
         black_box(
             acts.iter()
                 .fold(0, |all, act| all ^ self.posts[act.post as usize].author),
         );
+
         let mut kept = 0;
         for next in 0..acts.len() {
             if self.fits(reader, acts[next], true) {
@@ -78,6 +82,7 @@ impl Crowd<'_> {
         }
         acts.truncate(kept);
         slots.truncate(kept);
+
         if self.rules.by == By::Interest {
             acts.extend(self.timelines.latest().map(|act| self.acts[act as usize]));
         }
@@ -131,6 +136,7 @@ impl Crowd<'_> {
         if self.rules.by == By::Time {
             return order.enter(offered.acts.iter().map(|act| -age_ms(act)));
         }
+
         let interests = self.people.interests_of(reader);
         let waiting = offered.slots.len();
         order.enter(offered.acts.iter().enumerate().map(|(index, act)| {

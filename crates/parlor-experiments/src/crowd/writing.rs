@@ -12,7 +12,8 @@ const WROTE_MAX: usize = 2;
 const REPLY_BIT: u32 = 1 << 31;
 
 impl Crowd<'_> {
-    /// Gives a new post its text. An untracked one without any draws it from the experiment's words.
+    /// Sets the text of a new post. If `text` is empty and the post is not tracked, a text is drawn from the
+    /// experiment's words.
     pub(super) fn give_words(&mut self, index: u32, text: &str) {
         let post = self.posts[index as usize];
         let text = if !text.is_empty() {
@@ -30,6 +31,7 @@ impl Crowd<'_> {
         } else {
             None
         };
+
         if let Some(text) = text {
             self.note_words(post.author, Arc::clone(&text));
             self.words.insert(index, text);
@@ -44,15 +46,17 @@ impl Crowd<'_> {
         wrote.push(text);
     }
 
-    /// Sends a reply to its writer's followers and to whom it answers, if such replies reach timelines.
+    /// Delivers a reply to its writer's followers and to the author of the parent post, if the experiment lets such
+    /// replies reach timelines.
     pub(super) fn reply(&mut self, writer: u32, parent: u32, text: &str, at_ms: u64) {
         match self.plan.words.settings.replies {
             ReplyReach::None | ReplyReach::Written if text.is_empty() => return,
             ReplyReach::None => return self.note_words(writer, text.into()),
             ReplyReach::Written | ReplyReach::All => {}
         }
+
         let answered = self.posts[parent as usize];
-        // A count of replies would differ between conditions, and with it their dice.
+        // Numbering replies with a counter would give them different numbers, and so different dice, in each condition.
         let number = self
             .dice(writer, &answered, 1)
             .roll("experiment.reply")
@@ -60,6 +64,7 @@ impl Crowd<'_> {
             | REPLY_BIT;
         let post = self.post(writer, answered.topic.into(), None, number, text);
         self.parents.insert(post, parent);
+
         let act = self.acts.len() as u32;
         self.spread(writer, post, at_ms);
         if !self.is_muted(writer) && !self.graph.follows(answered.author, writer) {

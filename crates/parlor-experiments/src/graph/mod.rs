@@ -25,6 +25,7 @@ impl Graph {
         if let Some(edges) = &plan.edges {
             return Self::of(accounts, edges.follows.iter().copied());
         }
+
         let mut roll = dice.roll("experiment.graph");
         let mut ties = match plan.kind {
             GraphKind::Random => random::ties(accounts, plan.degree, &mut roll),
@@ -35,6 +36,7 @@ impl Graph {
                 scale_free::ties(accounts, plan.degree / 2, &mut roll)
             }
         };
+
         if plan.shuffled {
             let mut places: Vec<u32> = (0..accounts).collect();
             let mut roll = dice.roll("experiment.places");
@@ -43,6 +45,7 @@ impl Graph {
                 (*one, *other) = (places[*one as usize], places[*other as usize]);
             }
         }
+
         let newer_follows = plan.kind == GraphKind::ScaleFree;
         let mut way = dice.roll("experiment.mutual");
         let follows = direct(&ties, plan.mutual, newer_follows, &mut way);

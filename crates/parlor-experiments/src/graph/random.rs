@@ -16,6 +16,7 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
             .flat_map(|one| (0..one).map(move |other| (one, other)))
             .collect();
     }
+
     let left_out = (1.0 - chance).ln();
     let mut ties = Vec::with_capacity(accounts as usize * degree as usize / 2);
     // Pairs are enumerated row by row: (1, 0), (2, 0), (2, 1), (3, 0), ..
@@ -30,7 +31,7 @@ pub(super) fn ties(accounts: u32, degree: u32, roll: &mut Roll) -> Vec<AccountPa
         if row >= u64::from(accounts) {
             return ties;
         }
-        // The column is an account before the row's, so it fits.
+        // The column is less than the row, so it fits in a `u32`.
         ties.push((row as u32, column as u32));
     }
 }

@@ -15,6 +15,7 @@ pub(super) fn ties(accounts: u32, each: u32, roll: &mut Roll) -> Vec<AccountPair
     let mut ties = Vec::with_capacity(count);
     let mut by_ties: Vec<u32> = Vec::with_capacity(count * 2);
     let mut chosen = Vec::with_capacity(each as usize);
+
     for newcomer in 1..accounts {
         chosen.clear();
         if newcomer <= each {

@@ -15,6 +15,7 @@ pub(super) fn ties(accounts: u32, degree: u32, rewire: f64, roll: &mut Roll) -> 
         .flat_map(|step| (0..accounts).map(move |one| near(one, step)))
         .collect();
     let mut known: HashSet<AccountPair> = ties.iter().map(|tie| sorted(*tie)).collect();
+
     for tie in &mut ties {
         if !roll.chance(rewire) {
             continue;

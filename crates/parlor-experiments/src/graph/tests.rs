@@ -23,7 +23,7 @@ fn mean_degree(graph: &Graph, accounts: u32) -> f64 {
     graph.count() as f64 / f64::from(accounts)
 }
 
-/// Of all pairs of an account's neighbours, how many know each other; the mean over the accounts.
+/// The clustering coefficient: the share of pairs of an account's neighbours that are tied, averaged over all accounts.
 fn clustering(graph: &Graph, accounts: u32) -> f64 {
     let of = |account| {
         let near = graph.followed(account);
@@ -94,7 +94,8 @@ fn a_small_world_is_clustered_and_yet_small_watts_strogatz() {
             plan.rewire = rewire
         })
     };
-    // Of a ring it is 3(k-2) / 4(k-1); each tie stays with the chance 1 - rewire, and a triangle has three.
+    // The clustering of a ring is 3(k-2) / 4(k-1). Each tie survives with probability 1 - rewire, and a triangle needs
+    // three.
     let ring = 3.0 * 8.0 / (4.0 * 9.0);
     for rewire in [0.0, 0.1, 0.3] {
         let graph = small(rewire);
@@ -123,7 +124,7 @@ fn a_small_world_is_clustered_and_yet_small_watts_strogatz() {
 }
 
 #[test]
-fn ties_go_one_way_as_often_as_is_said() {
+fn the_share_of_mutual_ties_matches_the_setting() {
     let accounts = 10_000;
     for kind in [
         GraphKind::Random,
@@ -150,7 +151,7 @@ fn ties_go_one_way_as_often_as_is_said() {
 
 proptest! {
     #[test]
-    fn no_graph_has_anybody_follow_themselves_or_twice(
+    fn no_graph_has_self_follows_or_duplicate_follows(
         accounts in 2_u32..60,
         degree in 1_u32..60,
         rewire in 0.0..=1.0,

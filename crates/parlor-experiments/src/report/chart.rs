@@ -100,10 +100,12 @@ pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve
     let foot = HEIGHT - 42.0;
     let across = ChartAxis::around(every().map(|point| point[0]), (60.0, WIDTH - 16.0));
     let up = ChartAxis::around(every().flat_map(|point| [point[2], point[3]]), (foot, 10.0));
+
     let mut drawing = across.below(foot, "hours");
     drawing.extend(up.ticks().map(|(y, label)| {
         format!(r##"<path d="M60 {y:.1}H{}" stroke="#ddd"/><text x="54" y="{:.1}" text-anchor="end">{label}</text>"##, WIDTH - 16.0, y + 4.0)
     }));
+
     for (condition, points) in &curves {
         let line = |column: usize| points.iter().map(move |point| (point[0], point[column]));
         let place = |(hours, value)| format!("{:.1},{:.1} ", across.at(hours), up.at(value));
@@ -114,6 +116,7 @@ pub(super) fn curves(study: &Study, title: &str, all: &BTreeMap<usize, MeanCurve
             r#"<polygon points="{band}" fill="{colour}" opacity=".15"/><polyline points="{mean}" fill="none" stroke="{colour}" stroke-width="2"/>"#
         );
     }
+
     let named = curves.iter().filter(|_| !study.swept.is_empty());
     let legend: Vec<_> = named
         .map(|(condition, _)| (*condition, condition_name(study, *condition)))
@@ -152,11 +155,13 @@ pub(super) fn intervals(
     let ends = shown.iter().map(|(_, one)| one.ends());
     let across = ChartAxis::around(ends.flat_map(<[f64; 2]>::from), (28.0, WIDTH - 28.0));
     let foot = 16.0 + shown.len() as f64 * BAR_HEIGHT;
+
     let mut drawing = across.below(foot, axis);
     drawing += &format!(
         r##"<path d="M{:.1} 10V{foot}" stroke="#75857a"/>"##,
         across.at(0.0)
     );
+
     for (row, (condition, one)) in (1..).zip(shown) {
         let y = f64::from(row) * BAR_HEIGHT;
         let colour = colour(*condition);

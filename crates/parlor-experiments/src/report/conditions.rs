@@ -1,4 +1,4 @@
-//! Conditions in words, such that they can follow "with".
+//! Describes conditions with phrases that can follow the word "with".
 
 use crate::plan::{Study, text_of};
 

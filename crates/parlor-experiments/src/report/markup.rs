@@ -50,12 +50,14 @@ pub(super) fn figure(
         );
         height += 20.0;
     }
+
     let words = title
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
     let file = Vec::from_iter(words.take(10)).join("-").to_lowercase();
     let title = escape(title);
     let about = escape(about);
+
     let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{title}\" \
          font-family=\"Helvetica, Arial, sans-serif\" font-size=\"13\" fill=\"#14231d\">\
@@ -80,7 +82,8 @@ fn percent_encoded(text: &str) -> String {
     encoded
 }
 
-/// Each row has a name and figures. With more than three figures it no longer fits a phone.
+/// Renders a table in which each row has a name and some figures. A row with more than three figures no longer fits a
+/// phone's screen.
 pub(super) fn table(
     caption: &str,
     headings: &[&str],
@@ -105,6 +108,7 @@ pub(super) fn table(
     if body.is_empty() {
         return body;
     }
+
     let more = rows
         .next()
         .map_or("", |_| " (the first rows; the result tables have all)");

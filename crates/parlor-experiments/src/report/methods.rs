@@ -1,4 +1,4 @@
-//! A paragraph of methods for a paper.
+//! Generates a methods paragraph for a paper.
 
 use super::conditions::condition_name;
 use super::odd::{network, sample};
@@ -7,7 +7,7 @@ use indexmap::IndexSet;
 use parlor_model::text::grouped;
 use serde::{Deserialize, Serialize};
 
-/// Which model gave a reply, how and when. Older results know only the model.
+/// Records which model gave a reply, with what settings and when. Results from older versions record only the model.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct ReplyOrigin {
     /// As the user named it.
@@ -37,6 +37,7 @@ pub(super) fn paragraph(study: &Study, runs: u32, origins: &[ReplyOrigin]) -> St
             plan.feed.posts_per_hour, plan.feed.reads_per_hour, plan.feed.sees
         ),
     ];
+
     sentences.push(if plan.thinking.who.is_nobody() {
         "Accounts reacted by fixed rules.".to_owned()
     } else {
@@ -50,6 +51,7 @@ pub(super) fn paragraph(study: &Study, runs: u32, origins: &[ReplyOrigin]) -> St
             .iter()
             .map(|people| format!("People decided for {}.", sample(plan, &people.who))),
     );
+
     if let Some(rules) = &plan.behaviour.opinion {
         let except = if plan.thinking.opinion_question.is_some() {
             ", except that thinking accounts stated theirs after reading"
@@ -61,12 +63,14 @@ pub(super) fn paragraph(study: &Study, runs: u32, origins: &[ReplyOrigin]) -> St
             rules.confidence, rules.rate
         ));
     }
+
     let conditions = study.conditions.len();
     if conditions > 1 {
         let names =
             Vec::from_iter((0..conditions).map(|one| condition_name(study, one))).join("; ");
         sentences.push(format!("These are the settings of the first of {conditions} conditions ({names}), which shared their random numbers within a repetition."));
     }
+
     sentences.extend(models(study, origins));
     if study.repeats == 1 {
         sentences.push("There was one repetition, so no intervals are given.".to_owned());
@@ -93,12 +97,14 @@ fn models(study: &Study, origins: &[ReplyOrigin]) -> Option<String> {
         )
     });
     let models = Vec::from_iter(models.collect::<IndexSet<_>>()).join(", ");
+
     let dates = origins.iter().filter_map(|one| one.date.as_ref());
     let when = match dates.clone().min().zip(dates.max()) {
         Some((first, last)) if first == last => format!(" on {first}"),
         Some((first, last)) => format!(" between {first} and {last}"),
         None => String::new(),
     };
+
     let drawn = if study.shares_replies {
         "Repetitions shared replies, so intervals may be too narrow"
     } else {

@@ -67,6 +67,7 @@ impl StudyReport {
             escape(methods::paragraph(study, comparison.runs, origins)),
             description.html()
         );
+
         [
             format!(
                 "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">\

@@ -36,12 +36,14 @@ pub(super) fn follows(run: &FinishedRun<'_>) -> String {
     let ties = ties_among(graph, &accounts);
     let most = graph.followers(accounts[0]).len().max(1) as f64;
     let places = lay_out(accounts.len(), &ties);
+
     let drawn = zip(&accounts, places).map(|(account, at)| DrawnAccount {
         account: *account,
         at,
         radius: 2.0 + 6.0 * (graph.followers(*account).len() as f64 / most).sqrt(),
     });
     let drawn: Vec<_> = drawn.collect();
+
     let part = if accounts.len() < count as usize {
         format!(
             "the {NODES_MAX} most followed of {} accounts",
@@ -82,6 +84,7 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
         (out * cos, out * sin)
     };
     let mut places: Vec<(f64, f64)> = (0..count).map(spiral).collect();
+
     for round in 0..ROUNDS {
         let mut moves: Vec<(f64, f64)> = places.iter().map(|(x, y)| (-x * 1.5, -y * 1.5)).collect();
         let mut push = |one: usize, other: usize, force: &dyn Fn(f64) -> f64| {
@@ -91,18 +94,21 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
             moves[one] = (moves[one].0 + x * force, moves[one].1 + y * force);
             moves[other] = (moves[other].0 - x * force, moves[other].1 - y * force);
         };
+
         for one in 0..count {
             (0..one).for_each(|other| push(one, other, &|squared| ideal * ideal / squared));
         }
         for (one, other) in ties {
             push(*one, *other, &|squared| -0.1 * squared.sqrt() / ideal);
         }
+
         let far = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
         for (place, (x, y)) in places.iter_mut().zip(moves) {
             let part = (far / x.hypot(y).max(1e-9)).min(1.0);
             *place = (place.0 + x * part, place.1 + y * part);
         }
     }
+
     let reach = places
         .iter()
         .fold(1e-9_f64, |reach, (x, y)| reach.max(x.abs()).max(y.abs()));
@@ -121,6 +127,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         leaves[place] = leaves[place].max(1.0);
         leaves[sharer.parent as usize] += leaves[place];
     }
+
     let depth = sharers.iter().map(|one| one.depth).fold(1, u32::max);
     // For each node, where the sector of its next child starts.
     let mut free = vec![0.0; sharers.len()];
@@ -142,6 +149,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
         });
         ties.push((sharer.parent as usize, place));
     }
+
     let first = if sharers.len() < all.len() {
         format!("the first {SHARERS_MAX} of ")
     } else {
@@ -169,6 +177,7 @@ fn draw(
     let at = |one: &DrawnAccount| {
         <[f64; 2]>::from(one.at).map(|at| SIZE / 2.0 + at * (SIZE / 2.0 - 12.0))
     };
+
     let lines = ties.iter().map(|(one, other)| {
         let [x, y] = at(&drawn[*one]);
         let [to_x, to_y] = at(&drawn[*other]);
@@ -178,12 +187,14 @@ fn draw(
         r##"<path d="{}" stroke="#c4c4c4" stroke-width=".5" fill="none"/>"##,
         lines.collect::<String>()
     );
+
     drawing.extend(drawn.iter().rev().map(|one| {
         let [x, y] = at(one);
         let colour = colour(run.outcome.groups[one.account as usize].into());
         let name = run.plan.name_of(one.account);
         format!(r#"<circle cx="{x:.0}" cy="{y:.0}" r="{:.1}" fill="{colour}"><title>{}</title></circle>"#, one.radius, escape(&name))
     }));
+
     let groups = run
         .plan
         .groups

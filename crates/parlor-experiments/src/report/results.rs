@@ -64,12 +64,14 @@ impl<'a> StudyResults<'a> {
         measure.is_headline() || Some(measure) == self.study.outcome.as_ref()
     }
 
-    /// The outcome under the last condition against the first, whatever its size, beside the chart of all conditions.
+    /// Renders the main finding next to a chart of all conditions. The finding always compares the outcome under the
+    /// last condition with that under the first, however small the difference is.
     pub(super) fn finding(&self) -> Option<String> {
         let (measure, title) = self.titles.first()?;
         let subject = format!("he {}{}", title[..1].to_lowercase(), escape(&title[1..]));
         let (first, base) = self.means_of(measure).next()?;
         let baseline = escape(self.name(first));
+
         let (sentence, estimate) = match self.against_first(measure).pop() {
             Some((condition, estimate)) => {
                 let name = escape(self.name(condition));
@@ -98,6 +100,7 @@ impl<'a> StudyResults<'a> {
                 )
             }
         };
+
         let basis = match estimate.sd {
             None => "This may be chance: raise 'repeats' to find out.".to_owned(),
             Some(sd) if sd < 1e-12 => format!(
@@ -196,6 +199,7 @@ impl<'a> StudyResults<'a> {
             table(title, &["Conditions", "Difference", "Pairs", "p"], rows)
                 + &chart.unwrap_or_default()
         }));
+
         if all.is_empty() {
             return all;
         }
@@ -238,6 +242,7 @@ fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
             interval_in_words(estimate)
         );
     }
+
     let (way, interval) = if mean > 0.0 {
         ("higher", (low, high))
     } else {

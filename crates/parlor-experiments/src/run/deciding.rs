@@ -89,6 +89,7 @@ impl Simulation<'_> {
         if self.shown.is_empty() {
             return;
         }
+
         let acts = self.shown.clone();
         // Capture the account's portrait before it sees these posts.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
@@ -105,6 +106,7 @@ impl Simulation<'_> {
                 .collect(),
             may_follow: self.crowd.follows_change(),
         };
+
         self.open(account, DecisionSubject::Timeline(acts), question);
         if let Some(text) = self
             .plan
@@ -136,16 +138,15 @@ impl Simulation<'_> {
 
     /// Applies the oldest open decision.
     pub(super) fn decide(&mut self) -> Result<(), RunStop> {
-        let all = &mut self.deliberation;
-        if all.answers.is_empty() {
-            for questions in std::mem::take(&mut all.unasked).chunks(BATCH_MAX) {
-                all.answers
-                    .extend(self.respondents.answer(questions).ok_or(RunStop)?);
-            }
+        if self.deliberation.answers.is_empty() {
+            self.ask_open_questions()?;
         }
+
+        let all = &mut self.deliberation;
         let decision = all.open.pop_front().ok_or(RunStop)?;
         let answer = all.answers.pop_front().ok_or(RunStop)?;
         all.made += 1;
+
         let mut record = DecisionRecord {
             number: all.made,
             at_ms: self.now_ms,
@@ -156,6 +157,7 @@ impl Simulation<'_> {
             topic: None,
             text: String::new(),
         };
+
         let before = all.records.len();
         match (decision.subject, answer) {
             (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
@@ -191,8 +193,19 @@ impl Simulation<'_> {
             (_, CrowdAnswer::Absent) => record.action = "absent",
             _ => {}
         }
+
         if self.deliberation.records.len() == before {
             self.deliberation.records.push(record);
+        }
+        Ok(())
+    }
+
+    /// Sends all questions that have not been asked yet, in batches, and queues their answers.
+    fn ask_open_questions(&mut self) -> Result<(), RunStop> {
+        let unasked = std::mem::take(&mut self.deliberation.unasked);
+        for questions in unasked.chunks(BATCH_MAX) {
+            let answers = self.respondents.answer(questions).ok_or(RunStop)?;
+            self.deliberation.answers.extend(answers);
         }
         Ok(())
     }
@@ -210,6 +223,7 @@ impl Simulation<'_> {
             } else {
                 String::new()
             };
+
             let reader = decision.account;
             let at_ms = self.now_ms;
             if self.crowd.carry_out(reader, *act, deed, &text, at_ms) {

@@ -12,6 +12,7 @@ impl Simulation<'_> {
         let Some(author) = self.author_of(index) else {
             return;
         };
+
         let mut seeds = Vec::new();
         if post.seeds_follow {
             seeds = self.crowd.graph.followers(author).to_vec();
@@ -26,6 +27,7 @@ impl Simulation<'_> {
             }
             seeds = self.pick(&who, &[author], "seeds", &post.name);
         }
+
         self.crowd.launch(author, &seeds, index, at_ms);
     }
 

@@ -126,6 +126,7 @@ impl<'a> Simulation<'a> {
                 return Ok(false);
             }
         }
+
         self.agenda
             .release(self.now_ms, |when| self.crowd.meets(when));
         Ok(true)
@@ -178,7 +179,8 @@ impl<'a> Simulation<'a> {
         if self.plan.accounts > CACHED_ACCOUNTS_MAX && turn.is_multiple_of(LOOK_AHEAD as u64) {
             self.look_ahead();
         }
-        // Milliseconds within the run, so they fit.
+
+        // The time is within the run, so it fits in a `u64`.
         let at_ms = self.next as u64;
         self.now_ms = at_ms;
         let rules = self.crowd.rules();
@@ -187,6 +189,7 @@ impl<'a> Simulation<'a> {
         let who = self.crowd.people.next(&mut self.clock);
         let by_rules = self.deliberation.is_unused
             || self.crowd.people.kinds[who as usize] == AccountKind::Rules;
+
         if posts {
             let topic = self.crowd.people.topic(who, &mut self.topics);
             let number = self.occasions;
@@ -205,6 +208,7 @@ impl<'a> Simulation<'a> {
         } else {
             self.ask_to_read(who);
         }
+
         self.next += self.pause();
     }
 

@@ -18,6 +18,7 @@ impl Simulation<'_> {
             !survey.only_thinking || people.kinds[account as usize] != AccountKind::Rules
         };
         let sample = people.sample(&survey.who, fits, &mut roll);
+
         for accounts in sample.chunks(BATCH_MAX / survey.questions.len().max(1)) {
             let questions = || survey.questions.iter().enumerate();
             let pairs = accounts
@@ -30,10 +31,12 @@ impl Simulation<'_> {
                     asked.push(self.question(account, task));
                 }
             }
+
             let mut replies = match asked.as_slice() {
                 [] => Vec::new().into_iter(),
                 asked => self.respondents.answer(asked).ok_or(RunStop)?.into_iter(),
             };
+
             for (account, (number, question)) in pairs {
                 let mut answer = SurveyAnswer {
                     survey: index,

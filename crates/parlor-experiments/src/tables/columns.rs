@@ -27,7 +27,7 @@ pub(super) fn leading(table: Table) -> &'static str {
 }
 
 /// The columns that follow the swept settings; `None` for a table without settings.
-pub(super) fn behind_settings(table: Table) -> Option<&'static [&'static str]> {
+pub(super) fn after_settings(table: Table) -> Option<&'static [&'static str]> {
     match table {
         Table::Runs => Some(&["condition", "ended_hours"]),
         Table::Summary | Table::Differences => Some(&[]),

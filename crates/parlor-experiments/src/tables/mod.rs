@@ -108,10 +108,10 @@ impl Table {
         };
         let fixed = |name: &str| column(name, columns::holds(name));
         let mut all: Vec<Column> = columns::leading(self).split(',').map(fixed).collect();
-        if let Some(behind) = columns::behind_settings(self) {
+        if let Some(trailing) = columns::after_settings(self) {
             let swept = study.swept.iter().enumerate();
             all.extend(swept.map(|(index, path)| column(path, holds(study, index))));
-            all.extend(behind.iter().copied().map(fixed));
+            all.extend(trailing.iter().copied().map(fixed));
         }
         all
     }
@@ -183,12 +183,12 @@ fn figures<'a>(measure: &'a Measure, estimate: &MeanEstimate) -> [Cell<'a>; 7] {
     ]
 }
 
-/// Passes `take` a row made of `before`, the condition's settings, and `behind`.
+/// Passes `take` a row made of `before`, the condition's settings, and `after`.
 fn with_settings<E>(
     study: &Study,
     condition: usize,
     before: &[Cell<'_>],
-    behind: &[Cell<'_>],
+    after: &[Cell<'_>],
     take: &mut Take<'_, E>,
 ) -> Result<(), E> {
     let values = &study.conditions[condition].values;
@@ -201,7 +201,7 @@ fn with_settings<E>(
             Holds::Real => Cell::Real(value.as_f64().unwrap_or_default()),
             Holds::Text => Cell::Text(&texts[index]),
         });
-    take(&[before, &settings.collect::<Vec<_>>(), behind].concat())
+    take(&[before, &settings.collect::<Vec<_>>(), after].concat())
 }
 
 /// The narrowest type that fits all values of a swept setting.

@@ -1,4 +1,4 @@
-//! Who is picked, what is kept of exposure, thresholds, opinions, and interventions that wait for something.
+//! Tests for selecting accounts, recording exposure, thresholds, opinions and conditional interventions.
 
 use crate::{RUMOUR, problems, run, study};
 use parlor_experiments::questions::NoRespondents;
@@ -26,7 +26,7 @@ fn crowds(source: &str) -> Vec<RunOutcome> {
 }
 
 #[test]
-fn who_corrects_is_somebody_else_whether_before_or_after_the_post() {
+fn a_post_and_its_correction_have_different_authors_in_either_order() {
     for (at, who) in [
         ("1h", "most-followed"),
         ("3h", "most-followed"),
@@ -46,7 +46,7 @@ fn who_corrects_is_somebody_else_whether_before_or_after_the_post() {
 }
 
 #[test]
-fn the_least_followed_has_followers() {
+fn least_followed_picks_an_account_with_at_least_one_follower() {
     let source = format!(
         "{SMALL}[follows]\nmutual = 0.1\n[[posts]]\nname = \"a\"\nwho = \"least-followed\"\n"
     );
@@ -81,7 +81,7 @@ fn reached_and_corrected_follow_from_the_events() {
 }
 
 #[test]
-fn thresholds_end_where_nobody_else_has_enough_sources() {
+fn a_threshold_cascade_stops_when_no_account_has_enough_sources() {
     let source = "[experiment]\nname = \"x\"\nhours = 400\nevery = \"100h\"\n[population]\naccounts = 300\n\
                   [follows]\nkind = \"random\"\ndegree = 8\n[feed]\nby = \"time\"\nposts_per_hour = 0\n\
                   [behaviour]\nsources = 2\nthreshold = 0.4\n[[posts]]\nname = \"a\"\nseeds = 24\n";
@@ -106,7 +106,7 @@ fn thresholds_end_where_nobody_else_has_enough_sources() {
 }
 
 #[test]
-fn a_post_comes_again_only_as_often_as_it_may_and_may_convince_then() {
+fn repeat_exposure_is_limited_and_can_cause_a_repost() {
     let study = study(&format!(
         "{RUMOUR}[behaviour]\nexposures = 2\n[sweep]\n\"behaviour.reinforcement\" = [0, 3]\n"
     ));
@@ -122,7 +122,7 @@ fn a_post_comes_again_only_as_often_as_it_may_and_may_convince_then() {
 }
 
 #[test]
-fn opinions_meet_where_people_listen_and_stay_apart_where_they_do_not() {
+fn opinions_converge_with_wide_confidence_and_not_with_narrow() {
     let source = "[experiment]\nname = \"x\"\n[population]\naccounts = 200\n[feed]\nby = \"time\"\nposts_per_hour = 0.3\n\
                   [behaviour.opinion]\nrate = 0.3\n[sweep]\n\"behaviour.opinion.confidence\" = [2.0, 0.2]\n";
     let study = study(source);
@@ -137,7 +137,7 @@ fn opinions_meet_where_people_listen_and_stay_apart_where_they_do_not() {
 }
 
 #[test]
-fn an_intervention_waits_until_so_many_have_passed_the_post_on() {
+fn an_intervention_waits_for_the_given_number_of_reposts() {
     let with = |when: &str| {
         let hide = format!(
             "[[interventions]]\nname = \"it\"\nwhat = \"hide\"\npost = \"rumour\"\n{when}\n"
@@ -168,7 +168,7 @@ fn an_intervention_waits_until_so_many_have_passed_the_post_on() {
 }
 
 #[test]
-fn what_would_quietly_do_nothing_is_a_mistake() {
+fn a_setting_that_would_silently_do_nothing_is_an_error() {
     let post = "[[posts]]\nname = \"a\"\n";
     let hide = format!("{post}[[interventions]]\nname = \"i\"\nwhat = \"hide\"\npost = \"a\"\n");
     let survey = "[[survey]]\nname = \"s\"\nat = [\"1h\"]\n[[survey.questions]]\nname = \"q\"\n";

@@ -1,4 +1,4 @@
-//! Words for those who follow the rules, replies in timelines, and opinions that a model states.
+//! Tests for the texts of rule-driven accounts, replies in timelines, and opinions that a model states.
 
 use parlor_experiments::questions::{
     AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed, Respondents,
@@ -83,7 +83,7 @@ fn texts_fit_their_writers_opinions_and_replies_are_read() {
 }
 
 #[test]
-fn what_a_model_comes_to_think_moves_the_others() {
+fn opinions_stated_by_a_model_move_the_other_accounts() {
     let (_, outcome, _) = debate(&format!("{CROWD}thinking.opinion_question = '?'"));
     for (kind, (_, last)) in outcome.kinds.iter().zip(&outcome.opinions) {
         assert!(

@@ -80,7 +80,7 @@ appeal = 0.8
 "#;
 
 #[test]
-fn the_same_seed_gives_the_same_rows_and_another_one_others() {
+fn the_rows_are_determined_by_the_seed() {
     let study = study(RUMOUR);
     let one = run(&study, 0);
     let again = run(&study, 0);
@@ -127,7 +127,7 @@ fn a_post_goes_from_follower_to_follower() {
 }
 
 #[test]
-fn what_is_measured_never_shrinks_and_ends_with_what_is_known_at_the_end() {
+fn measurements_never_decrease_and_end_at_the_final_outcome() {
     let study = study(RUMOUR);
     let outcome = run(&study, 0);
     assert_eq!(outcome.spread.len(), 24);
@@ -260,7 +260,7 @@ fn interests_decide_who_reads_what() {
 }
 
 #[test]
-fn a_graph_may_come_out_of_a_file() {
+fn a_graph_can_be_read_from_a_file() {
     let source = r#"
         [experiment]
         name = "village"
@@ -286,7 +286,7 @@ fn a_graph_may_come_out_of_a_file() {
 }
 
 #[test]
-fn everything_that_is_wrong_is_told_with_its_place() {
+fn every_problem_is_reported_with_its_location() {
     let schema_says = problems(
         "[experiment]\nname = \"x\"\nhours = 0\n[population]\naccounts = 99_999_999\n[follows]\nkind = \"ring\"\n[[posts]]\nnmae = \"a\"\n",
     );
@@ -396,7 +396,7 @@ fn a_sweep_has_every_combination() {
 }
 
 #[test]
-fn the_schema_says_what_is_so_where_nothing_is_written() {
+fn the_schema_gives_the_actual_defaults() {
     let schema = schema();
     let default = schema.pointer("/$defs/Feed/properties/reads_per_hour/default");
     let plain = study("[experiment]\nname = \"x\"\n");

@@ -32,7 +32,7 @@ fn results(study: &Study) -> Vec<Vec<String>> {
 }
 
 #[test]
-fn profiles_say_who_the_accounts_are() {
+fn accounts_are_built_from_their_profiles() {
     let rows = results(&loaded(PEOPLE.as_bytes(), FOLLOWS, BESIDE).unwrap());
     assert_eq!(rows[0][1..5], ["ann", "old town", "1", "2"]);
     assert_eq!(rows[1][1..5], ["bo", "new", "1", "0"]);
@@ -76,7 +76,7 @@ fn the_profiles_of_oasis_are_read_with_their_follows() {
     let rows = results(&loaded(twitter.as_bytes(), "", "").unwrap());
     assert_eq!(rows[0][1..5], ["ann1", "everybody", "0", "2"]);
     assert_eq!(rows[1][1..5], ["ann2", "everybody", "2", "0"]);
-    // A network beside them may go by their ids.
+    // A separate network file may refer to the profiles by id.
     let rows = results(&loaded(twitter.as_bytes(), "source,target\n901,903\n", BESIDE).unwrap());
     assert_eq!(rows[2][1..5], ["cy", "everybody", "0", "1"]);
     let reddit = r#"[{"realname": "Ann Lee", "username": "ann", "bio": "x", "persona": "Bakes.", "age": 40, "interested_topics": ["Culture & Society"]},
@@ -89,7 +89,7 @@ fn the_profiles_of_oasis_are_read_with_their_follows() {
 }
 
 #[test]
-fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy() {
+fn all_problems_in_profiles_are_reported_with_line_and_remedy() {
     let people = format!(
         "{PEOPLE}\nANN,x,new,sport,1\n,x,new,sport,1\ncy,x,,sport,1\ndee,x,nwe,sport,1\ned,x,new,sport=2,often\nfay,,new,sport,1\ngus,a, b,new,sport,1\n"
     );
@@ -113,7 +113,7 @@ fn everything_that_is_wrong_with_profiles_is_told_at_once_with_line_and_remedy()
 }
 
 #[test]
-fn a_missing_persona_has_a_remedy_without_groups_and_is_usual_in_profiles_of_oasis() {
+fn a_missing_persona_is_an_error_except_in_oasis_profiles() {
     let people = b"name,persona\nann,Bakes.\nbo,\n";
     let thinking = "[follows]\ndegree = 1\nkind = \"random\"\n[thinking]\nshare = 1\n";
     let told = loaded(people, "", thinking).unwrap_err();
@@ -132,7 +132,7 @@ fn a_missing_persona_has_a_remedy_without_groups_and_is_usual_in_profiles_of_oas
 }
 
 #[test]
-fn a_gap_that_the_group_fills_is_a_note() {
+fn a_missing_value_that_the_group_supplies_gets_a_note() {
     let study = loaded(
         PEOPLE.replace("sport,0", "sport,").as_bytes(),
         FOLLOWS,
@@ -146,7 +146,7 @@ fn a_gap_that_the_group_fills_is_a_note() {
 }
 
 #[test]
-fn a_file_that_is_no_list_of_profiles_says_why() {
+fn a_malformed_profiles_file_is_rejected_with_the_reason() {
     for (people, wrong) in [
         ("", "people.csv:1:1: the file is empty"),
         (
@@ -172,7 +172,7 @@ fn a_file_that_is_no_list_of_profiles_says_why() {
 }
 
 #[test]
-fn people_go_by_their_numbers_whatever_their_row_or_name() {
+fn follows_use_the_numbers_in_the_file_rather_than_rows_or_names() {
     for (people, ties) in [
         (
             ",username,following_agentid_list\n0,ann,[2]\n2,cy,\"[1, 3]\"\n3,dee,[0]\n",

@@ -1,4 +1,4 @@
-//! Accounts for which somebody else decides, in one crowd with those who follow the rules; surveys.
+//! Tests for surveys, and for crowds that mix rule-driven accounts with accounts that a model decides for.
 
 use crate::{RUMOUR, study};
 use parlor_experiments::questions::{
@@ -45,7 +45,7 @@ fn run(rest: &str, batches: u32) -> RunOutcome {
 }
 
 #[test]
-fn who_thinks_does_what_was_decided_once_and_ten_minutes_later() {
+fn a_decision_is_applied_once_and_ten_minutes_later() {
     let outcome = run("", u32::MAX);
     let thinks = |account: u32| outcome.kinds[account as usize] == AccountKind::Model;
     assert_eq!((0..2_000).filter(|account| thinks(*account)).count(), 100);
@@ -96,7 +96,7 @@ fn a_survey_asks_the_same_sample_each_time_and_changes_nothing() {
 }
 
 #[test]
-fn a_run_that_is_stopped_has_what_happened_until_then() {
+fn a_stopped_run_keeps_the_events_so_far() {
     let whole = run("", u32::MAX);
     let part = run("", 20);
     assert!(part.is_stopped && !whole.is_stopped && part.ended_ms < whole.ended_ms);

@@ -87,6 +87,7 @@ fn purpose(study: &Study) -> Vec<String> {
          assumptions of the experiment's author; the program fits none of them to data.",
         env!("CARGO_PKG_VERSION")
     ));
+
     for (index, path) in study.swept.iter().enumerate() {
         let values: indexmap::IndexSet<_> = study
             .conditions
@@ -139,6 +140,7 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
         .stance
         .map(|stance| format!(", stance {stance}"))
         .unwrap_or_default();
+
     let when = when(plan, post.at_ms?, post.when.as_ref());
     let who = who(plan, &post.who);
     let name = &post.name;
@@ -189,6 +191,7 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
             });
         }
     }
+
     let acting = format!(
         "Each account posts {} and reads {} times an hour, multiplied by its activity, as independent Poisson processes. \
          One acts at a time, and what it does holds at once.",
