@@ -1,4 +1,4 @@
-//! Whether intervals keep their promise, with replies that are stored and shared as in a real run.
+//! Checks that confidence intervals have their nominal coverage when replies are stored and reused as in a real run.
 
 use super::asking::{ReplyKey, StudyModels, reply};
 use super::runs::{self, RunOptions, StudyRespondents};
@@ -45,7 +45,7 @@ impl StudyRespondents for RandomModel {
 }
 
 #[tokio::test]
-async fn without_an_effect_95_in_100_intervals_hold_zero() {
+async fn without_an_effect_95_percent_of_intervals_contain_zero() {
     let study = load(STUDY, "nothing.toml", &|_| Err(String::new())).unwrap();
     let model = Arc::new(RandomModel {
         choice: StudyModels::unconnected(&study, Default::default()),

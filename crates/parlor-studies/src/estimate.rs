@@ -62,7 +62,7 @@ impl StudyRespondents for StandIn {
     }
 }
 
-/// The reply of an account that follows the rules.
+/// Returns the reply that a rule-driven account would give.
 fn by_rules(task: &CrowdTask) -> String {
     match task {
         CrowdTask::Read { by_rules, .. } => {
@@ -103,18 +103,18 @@ pub(super) async fn print(
     {
         runs::all(study, stand_in.clone(), options, &mut |_| Ok(())).await?;
     }
+
     let choice = &stand_in.choice;
     let forecast = stand_in.forecast.lock();
     let likely = forecast.likely;
     let most = forecast.most;
-    let kept = forecast.kept;
-    let for_people = forecast.for_people;
     let is_priced = choice.is_priced() || likely.calls == 0;
     let mut whole = choice.spent(&stand_in.journal);
     whole += likely;
     let cap = choice.caps.exceeded_by(whole);
     let name = &study.name;
     let runs = runs::count(study);
+
     if as_json {
         let estimate = serde_json::json!({
             "experiment": name,
@@ -126,15 +126,29 @@ pub(super) async fn print(
             "tokens_out_max": most.tokens.written,
             "cost": is_priced.then_some(likely.cost),
             "cost_max": is_priced.then_some(most.cost),
-            "kept": kept,
-            "questions_to_people": for_people,
+            "kept": forecast.kept,
+            "questions_to_people": forecast.for_people,
             "stops": cap,
         });
         return say(&estimate.to_string());
     }
+
     say(&format!(
         "{name}: an estimate for {runs} runs; nothing was asked"
     ))?;
+    print_forecast(&forecast, is_priced)?;
+    cap.map_or(Ok(()), |cap| say(&format!("it would stop early: {cap}")))
+}
+
+fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()> {
+    let CallForecast {
+        likely,
+        most,
+        kept,
+        for_people,
+        ..
+    } = *forecast;
+
     let [calls, read, written] =
         [likely.calls, likely.tokens.read, likely.tokens.written].map(grouped);
     let read_each = likely.tokens.read / likely.calls.max(1);
@@ -142,6 +156,7 @@ pub(super) async fn print(
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
     say(&format!("tokens out  {written}, at most {written_max}"))?;
+
     if is_priced {
         say(&format!(
             "money       {:.4}, at most {:.4} with the longest replies",
@@ -152,6 +167,7 @@ pub(super) async fn print(
             "money       unknown: write price = { in = 0.1, out = 0.4 } (for a million tokens) under [thinking]",
         )?;
     }
+
     if kept > 0 {
         say(&format!(
             "besides, {} replies are already stored and cost nothing",
@@ -164,5 +180,5 @@ pub(super) async fn print(
             grouped(for_people)
         ))?;
     }
-    cap.map_or(Ok(()), |cap| say(&format!("it would stop early: {cap}")))
+    Ok(())
 }

@@ -106,6 +106,7 @@ impl Export {
                 });
             }
         }
+
         let has_graphs = formats.contains(&ResultFormat::Graphml);
         let has_report = formats.contains(&ResultFormat::Html);
         Ok(Self {
@@ -127,12 +128,14 @@ impl Export {
         if let Some(report) = &mut self.report {
             report.add(run);
         }
+
         if run.number > self.graphs {
             return Ok(());
         }
         let file = format!("follows-{}.graphml", run.number);
         graphml::follows(&self.dir.join(&file), run)?;
         self.written.push(file);
+
         let posts = run.plan.posts.iter().enumerate();
         for (place, post) in posts.filter(|(place, _)| run.outcome.posts[*place].author.is_some()) {
             let file = format!("cascade-{}-{}.graphml", run.number, post.name);
@@ -178,6 +181,7 @@ impl Export {
             open.writer.close()?;
             files.push((open.file, Some(open.rows)));
         }
+
         files.extend(self.written.into_iter().map(|file| (file, None)));
         let known = |(file, rows): (String, Option<u64>)| {
             let sha256 = hash(&self.dir.join(&file))?;
@@ -198,13 +202,13 @@ pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Resu
     if force || resume && has_results || entries.next().is_none() {
         return Ok(());
     }
-    let go_on = if has_results {
+    let resume_hint = if has_results {
         ", continue with --resume"
     } else {
         ""
     };
     bail!(
-        "there is something in '{shown}' already: choose another --out{go_on}, or replace it with --force"
+        "there is something in '{shown}' already: choose another --out{resume_hint}, or replace it with --force"
     );
 }
 

@@ -88,6 +88,7 @@ impl InterviewArgs {
             "--at: the experiment is over after {} hours: write an earlier time",
             plan.length_ms / 3_600_000
         );
+
         let named = self.who.iter().map(|name| {
             plan.account_named(name.trim()).with_context(|| {
                 format!(
@@ -96,6 +97,7 @@ impl InterviewArgs {
                 )
             })
         });
+
         let form = AnswerForm::new(&self.options, &self.scale)
             .map_err(|(message, help)| anyhow!("{message}: {help}"))?;
         let fits = |text: &String| (1..=QUESTION_CHARS_MAX).contains(&text.trim().chars().count());
@@ -103,6 +105,7 @@ impl InterviewArgs {
             self.questions.iter().all(fits),
             "a question has 1 to {QUESTION_CHARS_MAX} characters"
         );
+
         let question = |text: &String| SurveyQuestion {
             name: String::new(),
             text: text.clone(),
@@ -139,7 +142,7 @@ impl Respondents for Interviewer {
         }
         let kept: Option<_> = questions
             .iter()
-            .map(|question| self.service.kept(self.condition, question))
+            .map(|question| self.service.stored_answer(self.condition, question))
             .collect();
         self.has_diverged.set(kept.is_none());
         kept
@@ -160,6 +163,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         "there are no results in '{}': run the experiment first, or say where they are with --out",
         out.display()
     );
+
     let (seed, repeats, models) = manifest::settings_of(&out);
     study.seed = flags.seed.or(seed).unwrap_or(study.seed);
     study.repeats = repeats.unwrap_or(study.repeats);
@@ -167,6 +171,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
         study.replay_shared_replies();
         eprintln!("warning: {}", summary::SHARED_REPLIES);
     }
+
     let count = runs::count(&study);
     ensure!(
         (1..=count).contains(&args.run),
@@ -177,12 +182,14 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     (plan.surveys, plan.ends_with_survey) = (vec![args.survey(plan)?], true);
     let plan = Arc::new(plan.clone());
     let seed = study.seed_of(repeat);
+
     let choice = StudyModels::of(&study, flags, args.caps)?;
     choice.check(false)?;
     let mut journal = ReplyJournal::default();
     journal.store_in(&out, false)?;
     let stop = StopSignal::with_signals()?;
     let service = Arc::new(AnswerService::new(choice, journal, None, stop));
+
     let interviewer = Interviewer {
         service: service.clone(),
         condition,
@@ -195,6 +202,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     });
     let (outcome, has_diverged) = ran.await?;
     service.close().await?;
+
     if has_diverged {
         let models = match models.join(", ").as_str() {
             "" => String::new(),
@@ -206,6 +214,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
             args.run
         );
     }
+
     let answers = outcome?.answers;
     let rows: Vec<_> = answers.iter().map(|one| row(args, &plan, one)).collect();
     append(&out.join(INTERVIEWS), &rows)?;
@@ -239,6 +248,7 @@ fn append(path: &Path, rows: &[Value]) -> anyhow::Result<()> {
     if is_new {
         table.write_record(COLUMNS)?;
     }
+
     for row in rows {
         table.write_record(COLUMNS.map(|column| match &row[column] {
             Value::String(text) => as_text(text).into_owned(),

@@ -1,4 +1,4 @@
-//! What was run, so that somebody else can run it again.
+//! The manifest, which records what was run so that somebody else can reproduce it.
 
 use super::asking::AnswerService;
 use super::export::{COPY, FileDigest, MANIFEST};
@@ -48,6 +48,7 @@ pub(super) fn write(
         let types = types.map(|column| (column.name, json!(column.holds)));
         columns.insert(table.name().to_owned(), Value::Object(types.collect()));
     }
+
     let manifest = Manifest {
         parlor: env!("CARGO_PKG_VERSION"),
         inputs: inputs.iter().map(FileDigest::of).collect(),

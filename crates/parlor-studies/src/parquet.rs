@@ -89,6 +89,7 @@ impl ColumnBuffer {
         let mut page = Vec::with_capacity(levels.len() + self.plain.len() + self.values.len());
         page.extend(count(levels.len()).to_le_bytes());
         page.extend(levels);
+
         if self.column.holds == Holds::Text {
             let width = 32 - count(self.indexes.len().saturating_sub(1)).leading_zeros();
             let width = u8::try_from(width.max(1)).unwrap_or(32);
@@ -180,6 +181,7 @@ impl Parquet {
         if rows == 0 {
             return Ok(());
         }
+
         let mut waiting = std::mem::take(&mut self.waiting);
         let mut chunks = Vec::with_capacity(waiting.len());
         let mut size = 0;
@@ -190,6 +192,7 @@ impl Parquet {
             column.clear();
         }
         self.waiting = waiting;
+
         let group = Struct::new().structs(1, chunks).long(2, size).long(3, rows);
         self.groups.push(group);
         self.rows_written += rows;
@@ -208,6 +211,7 @@ impl Parquet {
                 .int(2, code::PLAIN);
             size += self.write_page(code::DICTIONARY_PAGE, 7, header, &column.texts)?;
         }
+
         let data = self.written;
         let encoding = if is_text {
             code::RLE_DICTIONARY
@@ -220,6 +224,7 @@ impl Parquet {
             .int(3, code::RLE)
             .int(4, code::RLE);
         size += self.write_page(code::DATA_PAGE, 5, header, &column.page())?;
+
         let mut about = Struct::new()
             .int(1, physical(column.column.holds))
             .ints(2, &[code::PLAIN, code::RLE, encoding])
@@ -246,6 +251,7 @@ impl Parquet {
         let mut gzip = GzEncoder::new(Vec::with_capacity(page.len() / 4), Compression::fast());
         gzip.write_all(page)?;
         let packed = gzip.finish()?;
+
         let header = Struct::new()
             .int(1, kind)
             .int(2, long(page.len()))
@@ -276,6 +282,7 @@ impl Parquet {
             }
         };
         let fields = self.waiting.iter().map(field);
+
         Struct::new()
             .int(1, 1)
             .structs(2, std::iter::once(root).chain(fields).collect())
@@ -316,7 +323,7 @@ fn physical(holds: Holds) -> i64 {
     }
 }
 
-/// A row group is far below 4 GiB.
+/// Converts a count to `u32`. This never saturates, because a row group is far smaller than 4 GiB.
 fn count(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }

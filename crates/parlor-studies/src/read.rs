@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// How many texts a dialect writes for an experiment, over all topics.
 const DIALECT_TEXTS: usize = 4_000;
 
-/// Names and bytes of the files that an experiment is made of, its own first.
+/// The names and contents of an experiment's input files, starting with the experiment's own file.
 pub(super) type Inputs = Vec<(String, Vec<u8>)>;
 
 /// Whether a file describes an experiment rather than a world.
@@ -24,7 +24,7 @@ pub fn is_experiment(name: &str) -> bool {
     text.is_some_and(|text| text.lines().any(|line| line.trim_end() == "[experiment]"))
 }
 
-/// Everything that is wrong with an experiment; empty when nothing is. Fails if the file can't be read.
+/// Returns all problems of an experiment, or an empty list if it has none. Fails if the file can't be read.
 pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
     let path = Path::new(name);
     match check(path)? {
@@ -55,7 +55,7 @@ fn graphs(study: &Study) -> Vec<&Arc<EdgeList>> {
     distinct(study.plans().filter_map(|plan| plan.follows.edges.as_ref()))
 }
 
-/// How each set of profiles and each graph was read.
+/// Describes how each set of profiles and each graph was read.
 pub(super) fn summaries(study: &Study) -> Vec<String> {
     let plans = study.plans();
     let profiles = distinct(plans.filter_map(|plan| Some(&plan.roster.as_ref()?.profiles)));
@@ -105,16 +105,19 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     let text = read_text(path)?;
     let dir = path.parent().filter(|dir| !dir.as_os_str().is_empty());
     let dir = dir.unwrap_or(Path::new("."));
+
     let named = RefCell::new(Vec::new());
     let read = |file: &str| {
         let bytes = read_inside(dir, file)?;
         named.borrow_mut().push((file.to_owned(), bytes.clone()));
         Ok(bytes)
     };
+
     let mut study = parlor_experiments::load(&text, &path.display().to_string(), &read);
     if let Ok(study) = &mut study {
         add_dialect_texts(study, &read)?;
     }
+
     Ok(study.map(|study| {
         let own = path.file_name().unwrap_or_default().to_string_lossy();
         let mut inputs = vec![(own.into_owned(), text.into_bytes())];
@@ -123,7 +126,7 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
     }))
 }
 
-/// Has the dialect under `[words]` write the crowd's texts.
+/// Generates the crowd's texts with the dialect named under `[words]`.
 fn add_dialect_texts(
     study: &mut Study,
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
@@ -134,6 +137,7 @@ fn add_dialect_texts(
         let Some(file) = plan.words.settings.dialect.clone() else {
             continue;
         };
+
         let key = (file.clone(), plan.topics.clone());
         if !written.contains_key(&key) {
             let count = DIALECT_TEXTS.div_ceil(plan.topics.len());
@@ -145,6 +149,7 @@ fn add_dialect_texts(
                 texts.with_context(|| format!("'{file}' under [words] can't be used"))?,
             );
         }
+
         for (topic, texts) in written[&key].iter().enumerate() {
             plan.words.add(
                 texts

@@ -99,10 +99,12 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     if stored.find_map(|path| are_shared(path)) == Some(true) {
         study.replay_shared_replies();
     }
+
     read::print_notes(&args.file, &study);
     for line in read::summaries(&study) {
         args.print(&line)?;
     }
+
     let study = Arc::new(study);
     let choice = StudyModels::of(&study, flags, args.caps)?;
     if args.estimate {
@@ -116,23 +118,41 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         estimate::print(&study, choice, journal, args.options(), args.json).await?;
         return Ok(ExitStatus::Success);
     }
+
     let service = begin(&study, &out, choice, args).await?;
     let (comparison, warnings) = write(&study, &inputs, &out, &service, args).await?;
     let seconds = begun.elapsed().as_secs_f64();
+    print_summary(&study, &comparison, &out, &service, args, seconds)?;
+
+    for warning in warnings {
+        eprintln!("warning: {warning}");
+    }
+    service.stop.status("go on with --resume")
+}
+
+/// Prints the summary of a finished study, as JSON or as text.
+fn print_summary(
+    study: &Study,
+    comparison: &Comparison,
+    out: &Path,
+    service: &AnswerService,
+    args: &ExperimentArgs,
+    seconds: f64,
+) -> anyhow::Result<()> {
     if args.json {
         let summary = serde_json::json!({
             "experiment": study.name,
-            "runs": runs::count(&study),
+            "runs": runs::count(study),
             "seconds": (seconds * 1_000.0).round() / 1_000.0,
             "out": out,
-            "posts": summary::posts(&study, &comparison),
-            "differences": summary::differences(&study, &comparison),
+            "posts": summary::posts(study, comparison),
+            "differences": summary::differences(study, comparison),
             "asked": service.asked(),
             "stopped": service.stop.reason().map(|reason| reason.to_string()),
         });
         say(&summary.to_string())?;
     } else {
-        let lines = summary::lines(&study, &comparison, seconds);
+        let lines = summary::lines(study, comparison, seconds);
         for line in lines.iter().chain(&service.in_words()) {
             say(line)?;
         }
@@ -142,10 +162,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
         }
         say(&line)?;
     }
-    for warning in warnings {
-        eprintln!("warning: {warning}");
-    }
-    service.stop.status("go on with --resume")
+    Ok(())
 }
 
 /// Does all setup that can fail, before any model is asked and before any results are deleted.
@@ -161,12 +178,14 @@ async fn begin(
     if let Some(file) = &args.replies {
         journal.borrow(file)?;
     }
+
     let participants = study.conditions[0].experiment.participants.as_ref();
     let port = args.port.unwrap_or(0);
     let page = match participants {
         Some(participants) => Some(ParticipantPage::serve(participants, port).await?),
         None => None,
     };
+
     prepare_dir(out, args.force, args.resume)?;
     if participants.is_some() || study.plans().any(|plan| plan.asks_model()) {
         journal.store_in(out, args.force)?;
@@ -174,6 +193,7 @@ async fn begin(
     for (number, link) in (1..).zip(page.iter().flat_map(|page| page.links())) {
         args.print(&format!("participant {number}: {link}"))?;
     }
+
     let stop = StopSignal::with_signals()?;
     Ok(Arc::new(AnswerService::new(choice, journal, page, stop)))
 }
@@ -194,6 +214,7 @@ async fn write(
         // A person can only take part in one run at a time.
         options.threads = 1;
     }
+
     let ended = runs::all(study, service.clone(), options, &mut |run| {
         comparison.add(run);
         warnings.add(run);
@@ -202,6 +223,7 @@ async fn write(
     .await;
     service.close().await?;
     ended?;
+
     let origins = service.origins();
     let warnings = [
         summary::reply_warnings(study, &origins),
@@ -215,6 +237,7 @@ async fn write(
         &origins,
         &warnings,
     )?;
+
     let results = export.close(study, &comparison)?;
     manifest::write(out, study, inputs, results, service)?;
     Ok((comparison, warnings))

@@ -65,6 +65,7 @@ pub(super) async fn all(
     let planned =
         study.plans().map(Experiment::measurements).sum::<u64>() * u64::from(study.repeats);
     let bar = ProgressBar::new("measurements", 0..planned, options.has_bar);
+
     let one = |number: u32| {
         let (condition, repeat) = condition_and_repeat(study, number);
         let study = Arc::clone(study);
@@ -78,6 +79,7 @@ pub(super) async fn all(
             (number, experiment.run(study.seed_of(repeat), &respondents))
         })
     };
+
     let numbers = (0..count(study)).take_while(|_| !respondents.is_stopped());
     let mut runs = stream::iter(numbers).map(one).buffered(options.threads);
     let mut ticks = tokio::time::interval(DRAWN_EVERY);

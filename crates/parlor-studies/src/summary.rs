@@ -92,6 +92,7 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         }
         return vec!["no post was followed: add [[posts]]".to_owned()];
     }
+
     let widths = posted(comparison).map(|(_, post)| post.chars().count().max(12));
     let Some(width) = widths.max() else {
         return Vec::new();
@@ -101,6 +102,7 @@ fn post_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         "{:width$}{heads}",
         if study.repeats > 1 { "mean ± sd" } else { "" }
     )];
+
     let mut last = None;
     for (condition, post) in posted(comparison) {
         if last.replace(condition) != Some(condition) && !study.swept.is_empty() {
@@ -148,7 +150,7 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
 
 pub(super) const SHARED_REPLIES: &str = "these replies are of an older version, in which repetitions shared them, so intervals may be far too narrow: run it again with --force, and without --replies";
 
-/// What is doubtful about where the replies came from.
+/// Returns warnings about the origins of the replies.
 pub(super) fn reply_warnings(study: &Study, origins: &[ReplyOrigin]) -> Vec<String> {
     let mut warnings = Vec::new();
     if study.shares_replies {
@@ -160,6 +162,7 @@ pub(super) fn reply_warnings(study: &Study, origins: &[ReplyOrigin]) -> Vec<Stri
     {
         warnings.push("the model refused 'temperature' and used its own: take the setting out, or use another model");
     }
+
     let known = origins.iter().filter(|one| one.version.is_some());
     if known.clone().any(|one| {
         known
@@ -198,9 +201,11 @@ impl RunWarnings {
         self.asked += last.map_or(0, |last| last.number as usize);
         let answers = outcome.answers.iter();
         self.asked += answers.filter(|one| one.by != "state").count();
+
         if outcome.is_stopped {
             return;
         }
+
         self.whole_runs += 1;
         let mut warn = |what: String| *self.in_runs.entry(what).or_default() += 1;
         let events = outcome.events.iter();
@@ -212,6 +217,7 @@ impl RunWarnings {
                 warn(format!("'{}' {what}", one.name));
             }
         }
+
         for (post, result) in run.plan.posts.iter().zip(&outcome.posts) {
             let what = match result.author {
                 None if post.when.is_some() && post.at_ms.is_some() => {
@@ -241,6 +247,7 @@ impl RunWarnings {
         let [unreadable, refused, actions, absent] =
             ["unreadable", "refused", "unreadable-action", "absent"]
                 .map(|status| self.statuses.get(status).copied().unwrap_or(0));
+
         let mut lines = Vec::new();
         if whole < runs {
             lines.push(format!("{whole} of {runs} runs finished: only those count in the means, and the tables have the others as far as they got"));

@@ -87,7 +87,7 @@ impl AddAssign for ModelSpending {
     }
 }
 
-/// For reservations, whose tokens have no parts.
+/// Subtracts a reservation. Cached tokens are ignored, because reservations never have any.
 impl SubAssign for ModelSpending {
     fn sub_assign(&mut self, less: Self) {
         self.calls -= less.calls;

@@ -65,7 +65,7 @@ pub(crate) struct StudyModels {
 }
 
 impl StudyModels {
-    /// Without any model that could be called.
+    /// Returns a choice in which no model can be called.
     pub(crate) fn unconnected(study: &Study, caps: CapArgs) -> Self {
         Self {
             models: study.plans().map(ChosenModel::none).collect(),
@@ -82,16 +82,19 @@ impl StudyModels {
         if !study.plans().any(Experiment::asks_model) {
             return Ok(choice);
         }
+
         let is_swept = study.swept.iter().any(|path| path == "thinking.model");
         ensure!(
             !is_swept || flags.llm.is_none(),
             "[sweep] tries models, and --llm would replace them all with one: leave it out"
         );
+
         let config = Config::load(flags)?;
         let default = models::spec(&config.settings, &config.keys()?)?;
         let clients = models::unmetered(&config, Arc::new(SystemClock));
         choice.prices = config.settings.spending_rules()?.prices;
         choice.concurrency_max = config.settings.llm_concurrency_max.max(1);
+
         for (model, plan) in choice.models.iter_mut().zip(study.plans()) {
             let may_choose = flags.llm.is_none() && !models::is_off(&config.settings);
             let own = plan.thinking.model.as_deref().filter(|_| may_choose);
@@ -153,7 +156,8 @@ impl StudyModels {
         whole
     }
 
-    /// What keeps the replies of repetitions apart.
+    /// The seed that is added to a reply's key so that repetitions don't share replies, or `None` if they do share
+    /// them.
     pub(super) fn seed_of(&self, question: &CrowdQuestion) -> Option<u64> {
         (!self.shares_replies).then_some(question.seed)
     }

@@ -42,6 +42,7 @@ impl ReplyKey {
             hash.update(part);
             hash.update([0]);
         }
+
         if let Some(seed) = seed {
             hash.update(seed.to_be_bytes());
         }
@@ -55,7 +56,7 @@ impl ReplyKey {
 #[derive(Serialize, Deserialize)]
 struct StoredReply<'a> {
     key: Cow<'a, str>,
-    /// That of its repetition, as in the table of runs. Absent where repetitions share their replies.
+    /// The seed of the reply's repetition, as in the table of runs. It is absent if repetitions share their replies.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seed: Option<String>,
     #[serde(flatten)]
@@ -69,7 +70,7 @@ struct StoredReply<'a> {
     reply: Cow<'a, str>,
     tokens_in: u64,
     tokens_out: u64,
-    /// Of `tokens_in`, those that came from the provider's cache, and those that went into it.
+    /// The parts of `tokens_in` that were read from the provider's cache and written to it.
     #[serde(default, skip_serializing_if = "is_zero")]
     tokens_cached: u64,
     #[serde(default, skip_serializing_if = "is_zero")]
@@ -110,20 +111,20 @@ impl JournalFile {
         let failed = || unreadable(&path);
         while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
         {
-            if let Ok(kept) = serde_json::from_slice::<StoredReply<'_>>(&line)
-                && let Ok(key) = u128::from_str_radix(&kept.key, 16)
+            if let Ok(stored) = serde_json::from_slice::<StoredReply<'_>>(&line)
+                && let Ok(key) = u128::from_str_radix(&stored.key, 16)
             {
-                if kept.origin.model != PERSON {
+                if stored.origin.model != PERSON {
                     let spending = ModelSpending::of_call(TokenCount {
-                        cached: kept.tokens_cached,
-                        cache_written: kept.tokens_cache_written,
-                        ..TokenCount::new(kept.tokens_in, kept.tokens_out)
+                        cached: stored.tokens_cached,
+                        cache_written: stored.tokens_cache_written,
+                        ..TokenCount::new(stored.tokens_in, stored.tokens_out)
                     });
-                    *spent.entry(kept.origin.model.clone()).or_default() += spending;
+                    *spent.entry(stored.origin.model.clone()).or_default() += spending;
                 }
                 let entry = JournalEntry {
-                    origin: kept.origin,
-                    reply: kept.reply.into_owned(),
+                    origin: stored.origin,
+                    reply: stored.reply.into_owned(),
                     start: end,
                     length: line.len(),
                 };
@@ -134,6 +135,7 @@ impl JournalFile {
             end += line.len() as u64;
             line.clear();
         }
+
         let shown = path.display();
         ensure!(
             damaged == 0 || !entries.is_empty(),
@@ -178,7 +180,7 @@ impl JournalFile {
     }
 }
 
-/// The replies of the results, and those borrowed from others.
+/// The replies stored with the current results, and those borrowed from other results.
 #[derive(Default)]
 pub(crate) struct ReplyJournal {
     own: Option<JournalFile>,
@@ -211,7 +213,7 @@ impl ReplyJournal {
         Ok(())
     }
 
-    /// What each model had used for the results' own replies when they were read.
+    /// Each model's usage for the replies that these results already held when they were read.
     pub(super) fn spent(&self) -> impl Iterator<Item = (&String, &ModelSpending)> {
         self.own.iter().flat_map(|own| &own.spent)
     }
@@ -258,7 +260,7 @@ impl ReplyJournal {
         }
     }
 
-    /// In an order that doesn't depend on when the replies arrived.
+    /// Returns the origins of the replies that were used, in an order that doesn't depend on when they arrived.
     pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
         let mut origins = self.origins.clone();
         origins.sort_by_cached_key(|origin| format!("{origin:?}"));
@@ -288,6 +290,7 @@ impl ReplyJournal {
             tokens_cached: spending.tokens.cached,
             tokens_cache_written: spending.tokens.cache_written,
         })?;
+
         line.push(b'\n');
         let own = self.own.as_mut().context("there is no file for replies")?;
         own.append(key, origin, reply, &line)?;
@@ -324,8 +327,8 @@ fn file_of(path: &Path) -> PathBuf {
     }
 }
 
-/// Whether the replies in this file or directory are of a version in which repetitions shared them; `None` if there
-/// are none.
+/// Whether the replies in this file or directory come from an older version, in which repetitions shared them. Returns
+/// `None` if there are no replies.
 pub(crate) fn are_shared(path: &Path) -> Option<bool> {
     let mut lines = BufReader::new(File::open(file_of(path)).ok()?)
         .lines()

@@ -1,7 +1,7 @@
-//! Answers for the accounts that don't follow the rules.
+//! Obtains answers for the accounts that a model or a person decides for.
 //!
 //! ```text
-//! question ──▶ prompt ──▶ key ──▶ kept? ──no──▶ within the caps? ──▶ model (or page) ──▶ kept ──▶ reply ──▶ answer
+//! question ──▶ prompt ──▶ key ──▶ stored? ──no──▶ within the caps? ──▶ model (or page) ──▶ store ──▶ reply ──▶ answer
 //! ```
 
 mod caps;
@@ -48,7 +48,7 @@ struct CallLedger {
 }
 
 enum CallVerdict {
-    Kept(String),
+    Stored(String),
     Ask,
     /// Wait until another call has ended.
     Wait,
@@ -70,22 +70,23 @@ pub(super) struct AnswerService {
 
 impl StudyRespondents for AnswerService {
     fn answer(&self, condition: usize, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
-        let some = |of_people: bool, at_once: usize| {
-            let some = questions
+        let ask_all = |of_people: bool, at_once: usize| {
+            let selected = questions
                 .iter()
                 .enumerate()
                 .filter(move |(_, one)| one.participant.is_some() == of_people);
-            let asked = stream::iter(some)
+            let asked = stream::iter(selected)
                 .map(move |(place, one)| async move { (place, self.reply(condition, one).await) });
             asked.buffer_unordered(at_once)
         };
         // Wait for every call, even after a stop: its reply is paid for and must be stored.
         let both = stream::select(
-            some(false, self.choice.concurrency_max),
-            some(true, questions.len().max(1)),
+            ask_all(false, self.choice.concurrency_max),
+            ask_all(true, questions.len().max(1)),
         );
         let mut replies: Vec<_> = self.runtime.block_on(both.collect());
         replies.sort_unstable_by_key(|(place, _)| *place);
+
         let read =
             |(place, text): (usize, Option<String>)| Some(reply::read(&questions[place], &text?));
         replies.into_iter().map(read).collect()
@@ -119,7 +120,11 @@ impl AnswerService {
     }
 
     /// The answer from a stored reply, if there is one.
-    pub(super) fn kept(&self, condition: usize, question: &CrowdQuestion) -> Option<CrowdAnswer> {
+    pub(super) fn stored_answer(
+        &self,
+        condition: usize,
+        question: &CrowdQuestion,
+    ) -> Option<CrowdAnswer> {
         let (_, _, key) = self.choice.prepare(condition, question);
         let ledger = self.ledger.lock();
         Some(reply::read(question, ledger.journal.get(&key)?))
@@ -134,31 +139,35 @@ impl AnswerService {
             let ledger = self.ledger.lock();
             return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
-        let most = match question.participant {
+
+        let spending_max = match question.participant {
             Some(_) => ModelSpending::default(),
             None => model.spending_max(&prompt),
         };
         loop {
             let call_ended = self.call_ended.notified();
-            match self.verdict(key, most) {
-                CallVerdict::Kept(text) => return Some(text),
+            match self.verdict(key, spending_max) {
+                CallVerdict::Stored(text) => return Some(text),
                 CallVerdict::Ask => break,
                 CallVerdict::Wait => call_ended.await,
                 CallVerdict::Stop => return None,
             }
         }
-        let got = match self.page.as_ref().filter(|_| is_person) {
+
+        let result = match self.page.as_ref().filter(|_| is_person) {
             Some(page) => {
                 let text = page.ask(question, &self.stop).await;
                 text.map(|text| (text, ModelSpending::default(), today_by(PERSON)))
             }
             None => self.call(model, &prompt).await,
         };
+
         let mut ledger = self.ledger.lock();
         ledger.in_flight.remove(&key);
-        ledger.reserved -= most;
+        ledger.reserved -= spending_max;
         self.call_ended.notify_waiters();
-        let (text, spending, origin) = got?;
+
+        let (text, spending, origin) = result?;
         let seed = self.choice.seed_of(question);
         ledger.asked += spending;
         if let Err(error) = ledger
@@ -170,25 +179,27 @@ impl AnswerService {
         Some(text)
     }
 
-    fn verdict(&self, key: ReplyKey, most: ModelSpending) -> CallVerdict {
+    fn verdict(&self, key: ReplyKey, spending_max: ModelSpending) -> CallVerdict {
         let mut ledger = self.ledger.lock();
         match ledger.journal.take(&key) {
             Ok(Some(text)) => {
                 ledger.reused += 1;
-                return CallVerdict::Kept(text);
+                return CallVerdict::Stored(text);
             }
             Ok(None) => {}
             Err(error) => self.stop.give(StopReason::Failure(format!("{error:#}"))),
         }
+
         if self.is_stopped() {
             return CallVerdict::Stop;
         }
+
         let mut whole = self.earlier;
-        for part in [ledger.asked, ledger.reserved, most] {
+        for part in [ledger.asked, ledger.reserved, spending_max] {
             whole += part;
         }
         let exceeded = self.choice.caps.exceeded_by(whole);
-        match exceeded.filter(|_| most.calls > 0) {
+        match exceeded.filter(|_| spending_max.calls > 0) {
             _ if ledger.in_flight.contains(&key) => CallVerdict::Wait,
             // Calls in flight usually cost less than was reserved for them.
             Some(_) if ledger.reserved.calls > 0 => CallVerdict::Wait,
@@ -198,7 +209,7 @@ impl AnswerService {
             }
             None => {
                 ledger.in_flight.insert(key);
-                ledger.reserved += most;
+                ledger.reserved += spending_max;
                 CallVerdict::Ask
             }
         }
@@ -217,6 +228,7 @@ impl AnswerService {
         if self.is_stopped() {
             return None;
         }
+
         let sampling = Sampling {
             temperature: model.temperature,
             ..Sampling::default()
@@ -236,6 +248,7 @@ impl AnswerService {
                 return None;
             }
         };
+
         let is_refused = client.habits().refused_settings.contains(&"temperature");
         let origin = ReplyOrigin {
             version,
@@ -282,7 +295,8 @@ impl AnswerService {
     }
 }
 
-/// Only the day is kept, so that a run and its resumed twin have the same bytes.
+/// Returns an origin with today's date. The time is left out so that a resumed run produces the same bytes as an
+/// uninterrupted one.
 fn today_by(model: &str) -> ReplyOrigin {
     ReplyOrigin {
         model: model.to_owned(),

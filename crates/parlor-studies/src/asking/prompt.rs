@@ -46,6 +46,7 @@ impl CrowdPrompt {
             schema: schema(&question.task),
             tokens_out_max,
         };
+
         for budget in TOKEN_BUDGETS {
             let words = PromptWriter { budget };
             prompt.system = words.system(&question.portrait, thinking);
@@ -112,23 +113,12 @@ fn deed_names(may_follow: bool) -> Vec<&'static str> {
 
 /// The reply's schema. Every key is required and no others are allowed, as the strictest providers demand.
 fn schema(task: &CrowdTask) -> String {
-    let object = |keys: &[(&str, &str)]| {
-        let properties: Vec<_> = keys
-            .iter()
-            .map(|(key, schema)| format!(r#""{key}":{schema}"#))
-            .collect();
-        let required: Vec<_> = keys.iter().map(|(key, _)| format!(r#""{key}""#)).collect();
-        format!(
-            r#"{{"type":"object","properties":{{{}}},"required":[{}],"additionalProperties":false}}"#,
-            properties.join(","),
-            required.join(",")
-        )
-    };
     let text = r#"{"type":"string"}"#;
     let one_of = |words: Value| format!(r#"{{"type":"string","enum":{words}}}"#);
     let number = |least: i64, most: i64| {
         format!(r#"{{"type":"integer","minimum":{least},"maximum":{most}}}"#)
     };
+
     match task {
         CrowdTask::Read {
             posts, may_follow, ..
@@ -149,6 +139,20 @@ fn schema(task: &CrowdTask) -> String {
             object(&[("answer", &number((*least).into(), (*most).into()))])
         }
     }
+}
+
+/// The schema of an object with exactly these keys, each given with its own schema.
+fn object(keys: &[(&str, &str)]) -> String {
+    let properties: Vec<_> = keys
+        .iter()
+        .map(|(key, schema)| format!(r#""{key}":{schema}"#))
+        .collect();
+    let required: Vec<_> = keys.iter().map(|(key, _)| format!(r#""{key}""#)).collect();
+    format!(
+        r#"{{"type":"object","properties":{{{}}},"required":[{}],"additionalProperties":false}}"#,
+        properties.join(","),
+        required.join(",")
+    )
 }
 
 /// Writes a prompt with a budget of `budget` tokens per post, and proportional budgets for everything else.
@@ -194,6 +198,7 @@ impl PromptWriter {
         if let Some(group) = &who.group {
             text += &format!("\nYour group: {}.", self.name(group));
         }
+
         let interests = who.interests.iter().map(|(topic, interest)| {
             format!("{} {}", grade(*interest, INTERESTS), self.name(topic))
         });

@@ -47,6 +47,7 @@ pub(crate) fn read(question: &CrowdQuestion, reply: &str) -> CrowdAnswer {
     let is_json = json_in(reply, &['{'], |_| true).is_some();
     let reads_as_refusal =
         question.participant.is_none() && words.as_deref().is_some_and(is_refusal);
+
     let answer = match &question.task {
         CrowdTask::Read {
             posts, may_follow, ..
@@ -92,6 +93,7 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
     let listed = listed
         .as_array()
         .map_or(std::slice::from_ref(listed), Vec::as_slice);
+
     let is_meant = |entry: &&Value| deed_of(entry).is_none_or(|deed| !NOTHING.contains(&&*deed));
     let mut actions = Vec::new();
     let mut others = Vec::new();
@@ -101,6 +103,7 @@ fn actions(reply: &str, posts: usize, may_follow: bool) -> Option<CrowdAnswer> {
             None => others.push(tidy(&entry.to_string())),
         }
     }
+
     if others.is_empty() {
         return Some(CrowdAnswer::Actions(actions));
     }
@@ -123,6 +126,7 @@ fn action(entry: &Value, posts: usize, may_follow: bool) -> Option<ReaderAction>
         "comment" => "reply",
         name => name,
     };
+
     let offered = ReaderDeed::offered(may_follow);
     let text = field(entry, &["text", "content"]).and_then(Value::as_str);
     Some(ReaderAction {
@@ -160,6 +164,7 @@ fn in_form(words: &str, form: &AnswerForm) -> Option<String> {
         .split_once([',', '!', ';', ':', '(', '/'])
         .unwrap_or((words, ""));
     let start = clause.split(". ").next()?.trim().trim_end_matches('.');
+
     match form {
         AnswerForm::Free => Some(words.to_owned()).filter(|words| !words.is_empty()),
         AnswerForm::Options(options) => {
@@ -277,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_taken_only_where_it_is_beyond_doubt() {
+    fn an_ambiguous_answer_is_not_accepted() {
         let options = AnswerForm::Options(vec![
             "yes".to_owned(),
             "no".to_owned(),

@@ -59,6 +59,7 @@ pub(super) fn question(question: &CrowdQuestion, number: u64, complaint: Option<
             escape(text)
         ),
     };
+
     let complaint = complaint
         .map(|text| format!("<p role=\"alert\"><b>{text}</b></p>"))
         .unwrap_or_default();

@@ -1,5 +1,5 @@
-//! The page on which people take part. Each has a link that nobody can guess, and sees one question at a time; the
-//! crowd waits for the answer.
+//! The web page on which people take part. Each participant has an unguessable link and sees one question at a time.
+//! The simulation waits for the answer.
 
 mod form;
 
@@ -68,6 +68,7 @@ impl ParticipantPage {
                 "the page for participants can't listen on port {port}: choose another with --port"
             )
         })?;
+
         let session = |_| ParticipantSession {
             secret: random_id().simple().to_string(),
             ..ParticipantSession::default()
@@ -77,6 +78,7 @@ impl ParticipantPage {
             sessions: (0..participants.count).map(session).collect(),
             wait: Duration::from_millis(participants.wait_ms),
         });
+
         let routes = Router::new()
             .route("/{secret}", get(show).post(take))
             .fallback(|| async { unknown() })
@@ -95,7 +97,7 @@ impl ParticipantPage {
         self.sessions.iter().find(|one| one.secret == secret)
     }
 
-    /// A person's reply, empty where none came in time; `None` after a stop.
+    /// Asks a participant and returns the reply, which is empty if none came in time. Returns `None` after a stop.
     pub(crate) async fn ask(&self, question: &CrowdQuestion, stop: &StopSignal) -> Option<String> {
         let session = self.sessions.get(question.participant?)?;
         let _turn = session.turn.lock().await;
@@ -103,6 +105,7 @@ impl ParticipantPage {
             // Don't report an absence: that would be stored, and the question never asked again.
             return None;
         }
+
         let (answered, answer) = oneshot::channel();
         {
             let mut state = session.state.lock();
@@ -117,11 +120,13 @@ impl ParticipantPage {
             });
         }
         session.changed.notify_waiters();
+
         let reply = tokio::select! {
             biased;
             reply = tokio::time::timeout(self.wait, answer) => Some(reply.ok().and_then(Result::ok).unwrap_or_default()),
             () = stop.given() => None,
         };
+
         let mut state = session.state.lock();
         if state.open.take().is_some() {
             (state.is_away, state.is_present) = (true, false);
@@ -165,7 +170,7 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
     let Some(session) = page.session(&secret) else {
         return unknown();
     };
-    let now = || {
+    let current_page = || {
         let mut state = session.state.lock();
         (state.is_away, state.is_present) = (false, true);
         match &state.open {
@@ -175,12 +180,13 @@ async fn show(State(page): State<Arc<ParticipantPage>>, Path(secret): Path<Strin
                 .then(|| form::notice("The experiment is over. Thank you for taking part.", false)),
         }
     };
+
     let changed = session.changed.notified();
-    if now().is_none() {
+    if current_page().is_none() {
         let _ = tokio::time::timeout(LONG_POLL, changed).await;
     }
     let text = "Waiting for the others. This page updates by itself.";
-    let shown = now().unwrap_or_else(|| form::notice(text, true));
+    let shown = current_page().unwrap_or_else(|| form::notice(text, true));
     html(StatusCode::OK, shown)
 }
 
@@ -192,6 +198,7 @@ async fn take(
     let Some(session) = page.session(&secret) else {
         return unknown();
     };
+
     let mut state = session.state.lock();
     let number = fields
         .get("question")
