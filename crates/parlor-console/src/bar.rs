@@ -17,7 +17,8 @@ pub struct ProgressBar {
 }
 
 impl ProgressBar {
-    /// `work` runs from the items that were done earlier to all that are planned; `what` is their name.
+    /// `work` ranges from the number of items already done to the total number planned. `what` is the name of the
+    /// items.
     pub fn new(what: &'static str, work: Range<u64>, is_wanted: bool) -> Self {
         Self {
             what,
@@ -29,8 +30,14 @@ impl ProgressBar {
 
     pub fn draw(&self, done: u64) {
         if self.is_shown {
-            let here = done - self.work.start;
-            let line = line(done, self.work.end, self.what, here, self.begun.elapsed());
+            let done_now = done - self.work.start;
+            let line = line(
+                done,
+                self.work.end,
+                self.what,
+                done_now,
+                self.begun.elapsed(),
+            );
             let _ = write!(stderr(), "\r\x1b[K{line}");
         }
     }
@@ -52,9 +59,9 @@ impl Drop for ProgressBar {
     }
 }
 
-/// A bar for `done` of `planned` items called `what`, of which `here` were completed within `took`.
+/// Formats a bar for `done` of `planned` items called `what`, of which `done_now` were completed within `took`.
 #[expect(clippy::cast_precision_loss, reason = "for people to read")]
-fn line(done: u64, planned: u64, what: &str, here: u64, took: Duration) -> String {
+fn line(done: u64, planned: u64, what: &str, done_now: u64, took: Duration) -> String {
     let share = (done as f64 / planned.max(1) as f64).min(1.0);
     #[expect(
         clippy::cast_possible_truncation,
@@ -63,7 +70,7 @@ fn line(done: u64, planned: u64, what: &str, here: u64, took: Duration) -> Strin
     )]
     let full = (share * BAR_CHARS as f64) as usize;
     let bar: String = "█".repeat(full) + &"░".repeat(BAR_CHARS - full);
-    let rate = here as f64 / took.as_secs_f64().max(0.001);
+    let rate = done_now as f64 / took.as_secs_f64().max(0.001);
     let left = planned.saturating_sub(done) as f64 / rate.max(1.0);
     format!(
         "{bar} {:3.0}%  {done} of {planned} {what}  {rate:.0}/s  {left:.0} s left",
@@ -76,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_bar_tells_how_far_how_fast_and_how_long() {
+    fn the_bar_shows_progress_rate_and_remaining_time() {
         let half = line(500, 1_000, "people", 500, Duration::from_secs(5));
         assert_eq!(
             half,

@@ -6,16 +6,15 @@ pub mod reader;
 pub mod render;
 pub mod sse;
 
-/// How a command ended, for the shell: 0 all is well, 1 it found something wrong, 2 it could not
-/// do what was asked.
+/// How a command ended. The exit status is 0 for success, 1 if it found problems, and 2 if it returned an error.
 pub enum ExitStatus {
     Success,
     FoundProblems,
 }
 
 impl ExitStatus {
-    pub fn success_if(is_well: bool) -> Self {
-        if is_well {
+    pub fn success_if(is_success: bool) -> Self {
+        if is_success {
             Self::Success
         } else {
             Self::FoundProblems

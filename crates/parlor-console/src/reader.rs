@@ -18,12 +18,12 @@ pub async fn while_read<T>(work: impl Future<Output = anyhow::Result<T>>) -> any
     }
 }
 
-/// Resolves once the pipe, the connection or the terminal behind standard output is closed. A file never is.
+/// Resolves once the pipe, connection or terminal behind standard output is closed. Never resolves for a file.
 async fn gone() {
     let (sender, closed) = oneshot::channel();
     // The thread blocks in the kernel, and ends with the process at the latest.
     std::thread::spawn(move || {
-        if is_closed_at_last() {
+        if wait_until_closed() {
             // The receiver may be gone.
             let _ = sender.send(());
         }
@@ -34,7 +34,7 @@ async fn gone() {
 }
 
 /// Blocks until standard output is closed. Returns false if that can't be detected.
-fn is_closed_at_last() -> bool {
+fn wait_until_closed() -> bool {
     let output = io::stdout();
     let closed = PollFlags::ERR | PollFlags::HUP | PollFlags::NVAL;
     loop {

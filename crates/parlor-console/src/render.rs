@@ -11,7 +11,7 @@ use std::io::IsTerminal;
 /// Length of the rule in the owl post.
 const RULE_CHARS: usize = 48;
 
-/// True when colours are wanted there: a terminal, and `NO_COLOR` is not set.
+/// True if a stream should be coloured: it is a terminal, and `NO_COLOR` is not set.
 pub fn colours(stream: &impl IsTerminal) -> bool {
     stream.is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
 }
@@ -59,7 +59,7 @@ impl Terminal {
         }
     }
 
-    /// Who sets out from where, what happened there, and where they are sent.
+    /// Renders a move: who leaves which place, what happened there, and the inbox that they are sent to.
     pub fn owl_post(self, from: &str, who: &[&str], scene: &str, inbox: &str) -> String {
         let who: Vec<_> = who.iter().map(|name| self.name(name)).collect();
         format!(
@@ -177,12 +177,12 @@ pub fn timestamp(at: DateTime<Utc>) -> String {
     at.to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
-/// The ending of a noun that is counted.
+/// The plural suffix for this count.
 pub fn plural(count: usize) -> &'static str {
     if count == 1 { "" } else { "s" }
 }
 
-/// A few digits by which a reader tells conversations apart.
+/// The first digits of an id, which let a reader tell conversations apart.
 fn tag(id: ConversationId) -> String {
     id.to_string().chars().take(4).collect()
 }
@@ -233,7 +233,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_owl_post_tells_from_who_scene_and_topic() {
+    fn the_owl_post_shows_origin_characters_scene_and_inbox() {
         let terminal = Terminal { colours: false };
         let post = terminal.owl_post(
             "Pitch",
@@ -255,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_cannot_steer_a_terminal_or_a_document() {
+    fn control_characters_and_markup_are_neutralised() {
         assert_eq!(plain("a\u{1b}[31mb\r\n"), "a [31mb  ");
         assert_eq!(plain("a\u{202e}b שלום 👩‍🚀"), "a b שלום 👩‍🚀");
         assert_eq!(escape("<img src=x>*"), "\\<img src=x\\>\\*");

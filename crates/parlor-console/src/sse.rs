@@ -1,4 +1,4 @@
-//! A server's live events, as a client reads them.
+//! Parses a server's stream of live events on the client side.
 
 use anyhow::bail;
 
@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn events_are_taken_apart_wherever_the_chunks_end() {
+    fn events_are_parsed_across_any_chunk_boundary() {
         let stream = b": hello\n\nid: 1-2\nevent: message\ndata: {\"a\":\ndata: 1}\r\n\r\nid: 3\ndata: x\n\n";
         for size in 1..stream.len() {
             let mut parser = SseParser::default();
