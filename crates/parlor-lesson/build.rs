@@ -1,4 +1,4 @@
-//! Builds this crate again when a file comes to the lessons, which are part of it.
+//! Rebuilds this crate when a file is added to the lessons, because they are embedded in it.
 
 fn main() {
     println!("cargo::rerun-if-changed=../../docs/teaching");

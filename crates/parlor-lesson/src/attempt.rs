@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 pub(super) const VARIABLE: &str = "PARLOR_LESSON";
 /// How long processes get to exit when their lesson ends.
 const END_WITHIN: Duration = Duration::from_secs(12);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The directory that holds all of this user's attempts.
 pub(super) fn home(settings: &Settings) -> anyhow::Result<PathBuf> {
@@ -57,21 +57,26 @@ impl LessonAttempt {
             has_shell,
         };
         let attempt = Self { folder, record };
-        let make = || {
-            private::create_dir(&attempt.progress().0)?;
-            let owner = private::create(&attempt.own("owner"))?;
-            owner.lock()?;
-            for name in &lesson.files {
-                fs::write(attempt.folder.join(name), course::file(name))?;
-            }
-            fs::write(attempt.own("open"), "")?;
-            let record = serde_json::to_vec(&attempt.record)?;
-            fs::write(attempt.own("record.json"), record)?;
-            anyhow::Ok(owner)
-        };
+
         let folder = attempt.folder.display();
-        let owner = make().with_context(|| format!("'{folder}' can't be made: set --data-dir"))?;
+        let owner = attempt
+            .write_files(lesson)
+            .with_context(|| format!("'{folder}' can't be made: set --data-dir"))?;
         Ok((attempt, owner))
+    }
+
+    /// Writes the attempt's files, and returns the `owner` file, locked.
+    fn write_files(&self, lesson: &Lesson) -> anyhow::Result<File> {
+        private::create_dir(&self.progress().0)?;
+        let owner = private::create(&self.own("owner"))?;
+        owner.lock()?;
+        for name in &lesson.files {
+            fs::write(self.folder.join(name), course::file(name))?;
+        }
+        fs::write(self.own("open"), "")?;
+        let record = serde_json::to_vec(&self.record)?;
+        fs::write(self.own("record.json"), record)?;
+        Ok(owner)
     }
 
     /// The attempt that this shell is in.
@@ -132,7 +137,7 @@ impl LessonAttempt {
         let attendance = File::open(self.own("attendance"));
         let is_attended = || matches!(&attendance, Ok(file) if file.try_lock().is_err());
         while is_attended() && began.elapsed() < END_WITHIN {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -142,6 +147,7 @@ impl LessonAttempt {
     /// Fails if a server is unavailable; the folder is then kept for another try.
     pub(super) async fn end(&self) -> anyhow::Result<()> {
         self.close().await;
+
         let lesson = self.lesson()?;
         let progress = self.progress();
         if let Some(home) = self.folder.parent().filter(|_| progress.is_begun()) {
@@ -154,6 +160,7 @@ impl LessonAttempt {
             }
             fs::rename(&progress.0, &past.0)?;
         }
+
         let cleared = self.record.servers.clear(&self.folder).await;
         cleared.with_context(|| {
             format!(
@@ -161,6 +168,7 @@ impl LessonAttempt {
                 lesson.number
             )
         })?;
+
         match fs::remove_dir_all(&self.folder) {
             Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error.into()),
             _ => Ok(()),

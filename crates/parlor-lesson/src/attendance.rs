@@ -10,7 +10,7 @@ use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-const LOOK_EVERY: Duration = Duration::from_millis(400);
+const POLL_INTERVAL: Duration = Duration::from_millis(400);
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 
 /// Makes this process end with the lesson that it was started in, if any. If it serves the API at `listen`, it also
@@ -23,7 +23,7 @@ pub fn attend(listen: Option<SocketAddr>) {
     tokio::spawn(async move {
         let url = listen.map(addresses::url_of);
         while attempt.is_open() {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             if let Some(url) = &url {
                 look_for_goals(&attempt, url).await;
             }

@@ -1,4 +1,4 @@
-//! The teacher's board: hands a class its servers, and shows who is where.
+//! The teacher's board, which tells a class which servers to use and shows each student's progress.
 
 use super::class::{ClassServers, LessonStanding, NAME_CHARS_MAX, StudentReport};
 use super::course;
@@ -68,18 +68,13 @@ pub(super) async fn serve(
         kafka: kafka.or_else(|| of_kind(&settings.bus, "kafka")),
         postgres: of_kind(&settings.store, "postgres"),
     };
+
     private::create_dir(home)?;
     let file = home.join("board.json");
-    let kept = std::fs::read(&file)
-        .ok()
-        .and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let code = format!("{:010x}", random_id().as_u64_pair().0 >> 24);
-    let roll: ClassRoll = kept.unwrap_or(ClassRoll {
-        code,
-        students: BTreeMap::new(),
-    });
+    let roll = load_or_create(&file);
     save(&file, &roll)?;
     let path = format!("/{}", roll.code);
+
     let listen = if config.is_set("listen") {
         settings.listen
     } else {
@@ -92,6 +87,7 @@ pub(super) async fn serve(
     } else {
         format!("http://{at}{path}")
     };
+
     let lifecycle = Lifecycle::new()?;
     say(&format!(
         "The board: {address}\nStudents type, with this machine's name or address as they reach it:\n"
@@ -100,6 +96,7 @@ pub(super) async fn serve(
         "parlor lesson join {address} --name NAME\n\nFor a new class, delete {}",
         file.display()
     ))?;
+
     let board = Arc::new(ClassBoard {
         servers,
         file,
@@ -109,10 +106,23 @@ pub(super) async fn serve(
         .route(&path, get(show).post(receive))
         .layer(DefaultBodyLimit::max(REPORT_BYTES_MAX))
         .with_state(board);
+
     let shutdown = lifecycle.shutdown.clone();
     lifecycle.vital("board", parlor_gateway::serve(listener, routes, shutdown));
     lifecycle.until_stopped().await;
     lifecycle.ended().map(drop)
+}
+
+/// Reads the saved class, or starts a new one with a random code.
+fn load_or_create(file: &Path) -> ClassRoll {
+    let saved = std::fs::read(file)
+        .ok()
+        .and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let code = format!("{:010x}", random_id().as_u64_pair().0 >> 24);
+    saved.unwrap_or(ClassRoll {
+        code,
+        students: BTreeMap::new(),
+    })
 }
 
 fn save(file: &Path, roll: &ClassRoll) -> anyhow::Result<()> {
@@ -132,6 +142,7 @@ async fn receive(
     if is_full || report.at.is_some_and(is_unknown) {
         return Err(StatusCode::UNPROCESSABLE_ENTITY);
     }
+
     let student = roll.students.entry(report.student).or_default();
     if report.at.is_none() || report.at != student.latest {
         student.name = plain(&report.name).chars().take(NAME_CHARS_MAX).collect();
@@ -146,7 +157,7 @@ async fn receive(
     Ok(Json(board.servers.clone()))
 }
 
-/// Where a student is, in words.
+/// Describes a student's progress in words.
 fn whereabouts(student: &Student) -> String {
     let lesson = student.latest.and_then(|at| course::numbered(at.lesson));
     let Some((at, lesson)) = student.latest.zip(lesson) else {
@@ -169,6 +180,7 @@ async fn show(State(board): State<Arc<ClassBoard>>) -> impl IntoResponse {
         let title = escape(lesson.title());
         format!("<th scope=col title=\"{title}\">{}", lesson.number)
     });
+
     let page = format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content='width=device-width'>\
          <meta http-equiv=refresh content=5><title>Who is where</title><style>{STYLE}</style><main><h1>Who is where</h1>\
@@ -192,6 +204,7 @@ fn row(student: &Student) -> String {
     } else {
         String::new()
     };
+
     let cells = course::all()
         .iter()
         .map(|lesson| match student.lessons.get(&lesson.number) {

@@ -59,17 +59,19 @@ pub(super) async fn run(
     }
     let progress = progress_of(attempt.as_ref(), home, lesson);
     let is_open = attempt.is_some();
+
     say(&Terminal::stdout().bold(&format!("{}. {}", lesson.number, lesson.title())))?;
-    let is_well = match answer {
+    let is_success = match answer {
         Some(letter) => judge(lesson, &progress, letter)?,
         None => print_goals(lesson, &progress, is_open)?,
     };
+
     if let Some(class) =
         attempt.map_or_else(|| Membership::read(home), |attempt| attempt.record.class)
     {
         class.report(lesson, &progress, is_open).await;
     }
-    Ok(ExitStatus::success_if(is_well))
+    Ok(ExitStatus::success_if(is_success))
 }
 
 /// Prints the state of each goal. Returns true if all are reached.

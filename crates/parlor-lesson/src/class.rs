@@ -90,6 +90,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     if !(1..=NAME_CHARS_MAX).contains(&name.chars().count()) {
         bail!("a name has 1 to {NAME_CHARS_MAX} characters");
     }
+
     let board = parlor_server::addresses::url(address);
     let again = Membership::read(home).filter(|class| class.name == name);
     let student = again.map_or_else(random_id, |class| class.student);
@@ -99,11 +100,13 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
         name,
         servers: ClassServers::default(),
     };
+
     let joined = class.send(None).await;
     class.servers = joined.with_context(|| {
         format!("no class answers at {address}: copy the whole address from the teacher's board")
     })?;
-    // The teacher's localhost is, from a student's machine, the board's host.
+
+    // Where the teacher's URLs say localhost, a student has to connect to the board's host.
     let board = reqwest::Url::parse(&class.board)?;
     let host = board.host_str().unwrap_or_default();
     let urls = &mut class.servers;
@@ -111,6 +114,7 @@ pub(super) async fn join(home: &Path, address: &str, name: &str) -> anyhow::Resu
     for url in urls.into_iter().flatten() {
         *url = at_host(url, host);
     }
+
     private::create_dir(home)?;
     let mut file = private::create(&home.join(FILE))?;
     file.set_len(0)?;
@@ -143,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_teachers_own_machine_is_that_of_the_board() {
+    fn localhost_is_replaced_with_the_host_of_the_board() {
         assert_eq!(
             at_host("amqp://class:localhost@localhost:5672/x", "desk"),
             "amqp://class:localhost@desk:5672/x"

@@ -1,4 +1,4 @@
-//! What an attempt has on the servers that a class shares: names on the broker, and a schema.
+//! An attempt's resources on the servers that a class shares: its names on the broker, and its schema.
 
 use super::class::ClassServers;
 use super::course::{Lesson, NeededServer};
@@ -44,6 +44,7 @@ impl LessonServers {
             let url = own.or(of_class.as_ref()).map_or(usual, String::as_str);
             lesson.servers.contains(&server).then(|| url.to_owned())
         };
+
         let partitions = format!("partitions={}", lesson.partitions.unwrap_or(1));
         let kafka = choose(NeededServer::Kafka).map(|url| with_query(&url, &partitions));
         Self {
@@ -66,6 +67,7 @@ impl LessonServers {
             ("PARLOR_STORE", store.unwrap_or_else(|| "sqlite".to_owned())),
             ("PARLOR_TUNING__STORE_CONNECTIONS", "2".to_owned()),
         ];
+
         let kafka = bus.strip_prefix("kafka://");
         let kafka = kafka.and_then(|rest| rest.split('?').next()?.rsplit('@').next());
         variables.extend(kafka.map(|hosts| ("kafka", hosts.to_owned())));
@@ -99,7 +101,7 @@ impl LessonServers {
         Ok(())
     }
 
-    /// Makes the schema.
+    /// Creates the attempt's schema.
     pub(super) async fn prepare(&self) -> anyhow::Result<()> {
         if let Some(url) = &self.postgres {
             let made = self.connect_store(url).await?.reset_schema(true).await;

@@ -16,7 +16,7 @@ use std::path::Path;
 use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 
-/// Below the ports that systems hand out for outgoing connections.
+/// The range lies below the ephemeral ports that systems assign to outgoing connections.
 const PORTS: std::ops::Range<u16> = 20_000..30_000;
 const REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The student's own settings that would make a lesson behave differently.
@@ -52,17 +52,20 @@ pub(super) async fn begin(
             lesson.number
         );
     }
+
     let class = Membership::read(home)
         .map(|class| class.servers)
         .unwrap_or_default();
     let servers = LessonServers::choose(&config.settings, &class, lesson);
     servers.reach().await?;
+
     let abandoned = unowned(home).filter(|attempt| attempt.record.has_shell);
     for attempt in abandoned.chain(LessonAttempt::current()) {
         if let Err(error) = attempt.end().await {
             eprintln!("note: {error:#}");
         }
     }
+
     let has_shell = std::io::stdin().is_terminal();
     let (attempt, _owner) = LessonAttempt::create(home, lesson, servers, has_shell)?;
     let attended = enter(&attempt, lesson).await;
@@ -82,6 +85,7 @@ async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
     let variables = variables(attempt)?;
     let script = attempt.own("enter");
     std::fs::write(&script, script_of(&attempt.folder, &variables))?;
+
     say(&text::for_terminal(lesson.text()))?;
     let terminal = Terminal::stdout();
     let script = quoted(&script.to_string_lossy());
@@ -94,6 +98,7 @@ async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
         lesson.number
     )))?;
     report(attempt, lesson).await;
+
     if !attempt.record.has_shell {
         return say(&format!(
             "Go there with\n\n. {script}\n\nand clean up afterwards with: parlor lesson end"
@@ -114,6 +119,7 @@ async fn run_shell(
     let mut hangup = signal(SignalKind::hangup())?;
     let mut terminate = signal(SignalKind::terminate())?;
     let _interrupt = signal(SignalKind::interrupt())?;
+
     let own = std::env::var("SHELL")
         .ok()
         .filter(|shell| shell.ends_with("/bash") || shell.ends_with("/zsh"));
@@ -131,6 +137,7 @@ async fn run_shell(
     for name in UNSET {
         shell.env_remove(name);
     }
+
     let mut shell = shell.spawn().with_context(|| {
         format!("the shell {program} can't be started: set SHELL to bash or zsh")
     })?;
@@ -186,6 +193,7 @@ fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, Strin
         .unwrap_or_default();
     let path = std::env::var("PATH").unwrap_or_default();
     let came_from = std::env::current_dir().unwrap_or_default();
+
     let mut variables = attempt.record.servers.variables();
     variables.extend([
         (attempt::VARIABLE, text(&attempt.folder)),
