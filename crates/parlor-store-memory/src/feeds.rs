@@ -49,17 +49,18 @@ impl EphemeralPosts {
             (PostKind::Repost, Some(about)) => about.reposts += 1,
             _ => {}
         }
+
         let seq = new.said.seq;
         self.by_id.insert(new.said.message.id, seq);
         let own = self.by_author.entry((new.world, new.author.clone()));
         own.or_default().push_back(seq);
         self.posts.insert(seq, new);
         if self.posts.len() > POSTS_MAX {
-            self.forget_first();
+            self.evict_oldest();
         }
     }
 
-    fn forget_first(&mut self) {
+    fn evict_oldest(&mut self) {
         let Some((_, first)) = self.posts.pop_first() else {
             return;
         };
@@ -123,6 +124,7 @@ impl EphemeralStore {
         let Some(world) = state.find_world(world) else {
             return Page::empty();
         };
+
         let feeds = &state.feeds;
         let all = feeds.posts.range(..before).rev();
         let all = all.filter(|(_, post)| post.world == world);
@@ -142,6 +144,7 @@ impl EphemeralStore {
                 latest
             }
         };
+
         let placed = |seq: &u64| Some((cursor(*seq), state.post(feeds.posts.get(seq)?)));
         let posts = positions.iter().take(one_more).filter_map(placed);
         Page::of_items(posts.collect(), limit)

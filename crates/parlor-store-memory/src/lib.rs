@@ -178,9 +178,10 @@ impl EphemeralState {
         for id in &step.clears {
             self.outbox.clear(id);
         }
-        if !self.holds(step) {
+        if !self.guard_holds(step) {
             return CommitOutcome::Stale;
         }
+
         let mut ended = Vec::new();
         for conversation in &step.opened {
             let end = conversation.ended_at.map(|at| (conversation.id, at));
@@ -188,6 +189,7 @@ impl EphemeralState {
                 ended.extend(end);
             }
         }
+
         for new in &step.messages {
             let id = new.message.conversation_id;
             let placement = match step.guard {
@@ -199,6 +201,7 @@ impl EphemeralState {
                 self.log.said(world, said);
             }
         }
+
         if let Guard::Advance {
             conversation,
             close_at,
@@ -213,6 +216,7 @@ impl EphemeralState {
         for (id, at) in ended {
             self.close(id, at);
         }
+
         for row in &step.sends {
             let world = self.world(&row.envelope.world);
             self.outbox.put(world, row.clone(), now);
@@ -220,7 +224,7 @@ impl EphemeralState {
         CommitOutcome::Applied
     }
 
-    fn holds(&self, step: &Effects) -> bool {
+    fn guard_holds(&self, step: &Effects) -> bool {
         let active = |id| self.talks.get(id).filter(|t| t.conversation.is_active());
         match step.guard {
             Guard::None => true,

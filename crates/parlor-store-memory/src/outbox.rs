@@ -118,6 +118,7 @@ impl EphemeralStore {
         for id in named.into_iter().chain(row.as_ref().map(|r| r.envelope.id)) {
             outbox.clear(&id);
         }
+
         let letters = &mut outbox.letters;
         letters.retain(|(kept, _)| (&kept.world, &kept.id) != (&letter.world, &letter.id));
         if letters.len() == LETTERS_MAX {
@@ -148,6 +149,7 @@ impl EphemeralStore {
             let named = ids.is_empty() || ids.contains(&letter.id);
             letter.world == *world && named && (row.is_some() || !replay)
         };
+
         let letters = std::mem::take(&mut state.outbox.letters);
         let (taken, kept): (VecDeque<_>, VecDeque<_>) = letters.into_iter().partition(chosen);
         state.outbox.letters = kept;
@@ -187,6 +189,7 @@ impl EphemeralState {
             .take(limit)
             .copied()
             .collect();
+
         if let Some(abandoned) = abandoned {
             let gone = self.outbox.rows.iter().filter(|(_, row)| {
                 row.taken_at.is_some_and(|at| at < abandoned.taken_before)

@@ -46,6 +46,7 @@ impl EphemeralStore {
             .participant
             .as_ref()
             .map(|_| CONVERSATIONS_SEARCHED as usize);
+
         for (n, talk) in state.talks.before(position(after)).rev().enumerate() {
             let full = page.items.len() == limit;
             if Some(n) == searched || (full && wanted(&talk.conversation, filter)) {
@@ -170,6 +171,7 @@ impl EphemeralStore {
     pub fn tally(&self, worlds: &[Slug]) -> StoreCounts {
         let state = self.state.lock();
         let mut tally = StoreCounts::default();
+
         let own = |talk: &&EphemeralConversation| {
             let conversation = &talk.conversation;
             conversation.kind != ConversationKind::Feed && worlds.contains(&conversation.world)
@@ -194,11 +196,13 @@ impl EphemeralState {
             .message
             .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
         let seen = about.map_or(lines.len(), |position| position + 1);
+
         let heard = lines.range(..seen).rev();
         let heard = heard.filter(|said| said.audience.contains(&request.viewer));
         let heard = heard.take(request.window as usize);
         let mut memory: Vec<_> = heard.map(|said| Arc::clone(&said.message)).collect();
         memory.reverse();
+
         Some(SceneRecord {
             conversation: Arc::clone(&talk.conversation),
             message: about.map(|position| Arc::clone(&lines[position].message)),

@@ -46,7 +46,7 @@ pub(crate) struct EphemeralConversation {
 /// How a line is added to its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum LinePlacement {
-    /// As the next line, under a guard that held.
+    /// As the next line of the conversation. The guard has already been checked.
     Next,
     /// As the next aside, whose number is assigned here.
     Numbered,
@@ -140,6 +140,7 @@ impl EphemeralConversations {
         {
             return None;
         }
+
         if placement == LinePlacement::Numbered {
             talk.asides += 1;
             Arc::make_mut(&mut message).order = talk.asides;
@@ -150,6 +151,7 @@ impl EphemeralConversations {
             audience: Arc::clone(&new.audience),
             latency: new.latency,
         });
+
         talk.lines.push_back(Arc::clone(&said));
         self.lines += 1;
         while talk.lines.len() > lines_max {
