@@ -15,7 +15,7 @@ const HISTORY: usize = 120;
 const PAGE: isize = 10;
 const FILTER_CHARS_MAX: usize = 80;
 
-/// What the server is asked for.
+/// What the screen currently needs from the server.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(super) struct BoardQuery {
     /// `None`: the first world.
@@ -35,9 +35,9 @@ pub(super) enum ServerUpdate {
     /// Lines of a conversation, in order.
     Said(String, Vec<MessageRow>),
     Over(String),
-    /// A conversation can't be followed for now, and why.
+    /// A conversation can't be followed at the moment, for the given reason.
     Interrupted(String, RefusalReason),
-    /// There are no new figures, and why.
+    /// The figures could not be fetched, for the given reason.
     Away(RefusalReason),
 }
 
@@ -57,7 +57,7 @@ pub(super) struct Board {
     latest: ScreenData,
     /// The snapshot shown instead while the screen is frozen.
     held: Option<ScreenData>,
-    /// Since when there have been no new figures, and why.
+    /// The time since which no figures could be fetched, and the reason.
     pub(super) away: Option<(DateTime<Utc>, RefusalReason)>,
     pub(super) tab: Tab,
     views: [PaneView; Tab::ALL.len()],
@@ -163,6 +163,7 @@ impl Board {
         if latest.figures.world.name != figures.world.name {
             *latest = ScreenData::default();
         }
+
         if let Some(stats) = &figures.stats {
             remember(&mut latest.rates, stats.messages_per_second.round() as u64);
         }
@@ -175,6 +176,7 @@ impl Board {
             });
             latest.depths = Arc::new(depths.collect());
         }
+
         let before = std::mem::replace(&mut latest.figures, figures);
         // Hidden panes are not requested, so they keep their previous data.
         let figures = &mut latest.figures;

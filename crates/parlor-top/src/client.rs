@@ -117,12 +117,14 @@ impl ApiClient {
         };
         let world = world
             .ok_or_else(|| RequestError::Refused("this world is no longer there".to_owned()))?;
+
         let mut figures = WorldSnapshot {
             worlds: names,
             ..WorldSnapshot::default()
         };
         let roles = self.list::<RoleRow>("api/roles", &[], PAGE_SIZE).await;
         figures.roles = answer(roles)?;
+
         if !world.is_open() {
             let why = "people sign in to this world; only its roles are shown here".to_owned();
             figures.inboxes = Some(Err(why.clone()));
@@ -131,6 +133,7 @@ impl ApiClient {
             figures.world = world;
             return Ok(figures);
         }
+
         let of_world = [("world", world.name.as_str())];
         figures.stats = Some(self.ask("api/stats", &of_world).await?);
         // Inbox depths are recorded even while another pane is shown.
@@ -165,7 +168,7 @@ impl ApiClient {
         Ok(talks)
     }
 
-    /// Who is there: the bots of the directory, or the cast.
+    /// Lists the residents of a world: the bots in its directory, or else its cast.
     async fn people(
         &self,
         world: &WorldRow,
@@ -188,6 +191,7 @@ impl ApiClient {
                 items,
             });
         }
+
         let of_world = ("world", world.name.as_str());
         let most = rows_max(board, Tab::People);
         let mut bots: PaneRows<ResidentRow> = self.list("api/directory", &[of_world], most).await?;
@@ -247,6 +251,7 @@ impl ApiClient {
         if !talk.goes_on() {
             return send(updates, ServerUpdate::Over(id.to_owned())).await;
         }
+
         let mut bytes = stream.bytes_stream();
         let mut parser = SseParser::default();
         while let Some(chunk) = bytes.next().await {
@@ -313,6 +318,7 @@ impl ApiClient {
         if answer.status().is_success() {
             return Ok(answer);
         }
+
         let status = answer.status();
         let problem: serde_json::Value = answer.json().await.unwrap_or_default();
         let detail = problem["detail"].as_str();

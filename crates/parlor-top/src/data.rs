@@ -63,7 +63,7 @@ pub(super) struct InboxRow {
     pub(super) delivered_per_second: f64,
 }
 
-/// Somebody who is there: a bot of the directory, or one of the cast.
+/// A resident of a world: a bot in its directory, or a member of its cast.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub(super) struct ResidentRow {
@@ -170,12 +170,14 @@ pub(super) fn cast(
         .iter()
         .filter_map(|inbox| Some((inbox.character.as_deref()?, &inbox.name)))
         .collect();
+
     let mut busy: HashMap<&str, usize> = HashMap::new();
     for talk in talks.iter().filter(|talk| talk.goes_on()) {
         for name in &talk.participants {
             *busy.entry(name).or_default() += 1;
         }
     }
+
     let person = |character: CharacterRow| {
         let mut acting = roles.iter();
         let role = acting.find(|role| role.acts_for(world, &character.slug));

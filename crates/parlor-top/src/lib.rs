@@ -66,11 +66,13 @@ pub async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
              and /api/stats, /api/bus/inboxes and /api/directory of the server have the figures as JSON"
         );
     }
+
     let server = ApiClient::new(url)?;
     server.reach(args.world.as_deref()).await?;
     let board = Board::new(args.world);
     let (set_query, query) = watch::channel(board.query());
     let (send_update, updates) = mpsc::channel(UPDATES_MAX);
+
     let lifecycle = Lifecycle::new().context("signal handlers can't be installed")?;
     let mut hang_up = signal(SignalKind::hangup()).context("signal handlers can't be installed")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
@@ -131,6 +133,7 @@ async fn show(
             // The terminal is gone.
             return;
         }
+
         tokio::select! {
             key = keys.next() => match key {
                 Some(Ok(Event::Key(key))) if key.is_press() => board.press(key),
@@ -145,6 +148,7 @@ async fn show(
             }
             _ = tick.tick() => {}
         }
+
         let query = board.query();
         set_query.send_if_modified(|current| {
             let changed = *current != query;

@@ -209,6 +209,7 @@ fn role(role: &RoleRow) -> PaneRow {
     } else {
         &role.names
     };
+
     let mut acts_for = whom[..whom.len().min(NAMES_MAX)].join(", ");
     if whom.len() > NAMES_MAX {
         acts_for = format!("{acts_for} and {} more", whom.len() - NAMES_MAX);
@@ -221,6 +222,7 @@ fn role(role: &RoleRow) -> PaneRow {
         "" => "–".to_owned(),
         host => format!("{pid} on {host}"),
     };
+
     PaneRow {
         key: format!("{} {process} {}", role.role, role.started_at),
         cells: vec![

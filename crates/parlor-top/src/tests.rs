@@ -182,7 +182,7 @@ fn a_wide_terminal_shows_more() {
 }
 
 #[test]
-fn one_listens_to_a_conversation_and_comes_back() {
+fn a_conversation_can_be_followed_and_left() {
     let mut board = board();
     press(&mut board, "3\n");
     assert_eq!(board.query().followed.as_deref(), Some("one"));
@@ -202,7 +202,7 @@ fn one_listens_to_a_conversation_and_comes_back() {
 }
 
 #[test]
-fn who_can_not_listen_for_now_is_told_why() {
+fn an_interrupted_transcript_shows_the_reason() {
     let mut board = board();
     press(&mut board, "3\n");
     let interruption = ServerUpdate::Interrupted("one".to_owned(), "connection refused".to_owned());
@@ -248,7 +248,7 @@ fn the_selection_stays_with_its_row_when_rows_are_sorted() {
 }
 
 #[test]
-fn a_held_screen_stands_still_and_catches_up() {
+fn a_held_screen_does_not_change_until_it_is_released() {
     let mut board = board();
     press(&mut board, "p");
     let before = screen(&board, 80, 14);
@@ -262,7 +262,7 @@ fn a_held_screen_stands_still_and_catches_up() {
 }
 
 #[test]
-fn a_server_that_goes_away_is_told_of_and_what_was_known_stays() {
+fn a_lost_connection_is_reported_and_the_last_data_stays_visible() {
     let mut board = board();
     let gone = || ServerUpdate::Away("connection refused".to_owned());
     board.take(gone(), noon() - TimeDelta::seconds(12));
@@ -276,7 +276,7 @@ fn a_server_that_goes_away_is_told_of_and_what_was_known_stays() {
 }
 
 #[test]
-fn somebodys_conversations_are_one_key_away() {
+fn enter_on_a_resident_lists_their_conversations() {
     let mut board = board();
     press(&mut board, "2↓↓\n");
     assert_eq!(board.tab, Tab::Talks);
@@ -287,14 +287,14 @@ fn somebodys_conversations_are_one_key_away() {
 }
 
 #[test]
-fn worlds_follow_each_other() {
+fn w_switches_to_the_next_world() {
     let mut board = board();
     press(&mut board, "w");
     assert_eq!(board.query().world.as_deref(), Some("friends"));
 }
 
 #[test]
-fn no_size_of_a_terminal_and_no_words_break_the_screen() {
+fn no_terminal_size_or_text_breaks_the_screen() {
     let mut board = board();
     press(&mut board, "3\n");
     let hostile = "\u{1b}[31m\u{202e}漢字😀\u{0}\t\n ".repeat(40);

@@ -1,9 +1,9 @@
-//! Listening in on one conversation.
+//! The transcript of the conversation that the user is following.
 
 use super::data::{ConversationRow, MessageRow, RefusalReason};
 use std::collections::{HashSet, VecDeque};
 
-/// Lines that are kept; earlier ones are forgotten.
+/// Maximum number of lines kept; the oldest are dropped.
 const LINES_MAX: usize = 500;
 
 /// The lines received of a followed conversation.
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_are_heard_once_and_the_oldest_are_forgotten() {
+    fn duplicate_lines_are_skipped_and_the_oldest_are_dropped() {
         let mut transcript = LiveTranscript::new(ConversationRow::default());
         transcript.hear((0..LINES_MAX).map(said).collect(), false);
         transcript.hear((LINES_MAX - 5..LINES_MAX + 5).map(said).collect(), false);
@@ -92,7 +92,7 @@ mod tests {
     }
 
     #[test]
-    fn who_reads_earlier_lines_stays_there_while_others_come() {
+    fn a_scrolled_view_stays_in_place_when_lines_arrive() {
         let mut transcript = LiveTranscript::new(ConversationRow::default());
         transcript.hear((0..10).map(said).collect(), false);
         transcript.scroll(3);

@@ -46,6 +46,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
         frame.render_widget(Paragraph::new(text).wrap(Wrap::default()), area);
         return;
     }
+
     let row = Constraint::Length(1);
     let [title, figures, tabs, _, pane, keys] =
         Layout::vertical([row, row, row, row, Constraint::Min(1), row]).areas(area);
@@ -56,6 +57,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
     };
     frame.render_widget(summary, figures);
     frame.render_widget(tab_line(board, area.width >= COUNTS_FROM), tabs);
+
     // While the screen is frozen, ages are shown as of that moment.
     let then = if board.is_held() {
         board.shown().at
@@ -67,6 +69,7 @@ pub(super) fn draw(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>) {
         None => draw_pane(frame, board, then, pane),
     }
     frame.render_widget(foot(board), keys);
+
     if board.help {
         draw_help(frame, area);
     }
@@ -99,6 +102,7 @@ fn draw_title(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Re
         None if board.shown().figures.world.name.is_empty() => "asking ..".dim(),
         None => "live".green(),
     };
+
     let world = &board.shown().figures.world;
     let mut title = vec![
         Span::from("Parlor ").bold().cyan(),
@@ -112,6 +116,7 @@ fn draw_title(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Re
         };
         title.push(format!("  {pace}").dim());
     }
+
     let width = u16::try_from(state.width()).unwrap_or(u16::MAX);
     let [left, right] = Layout::horizontal([Constraint::Min(0), Constraint::Length(width)])
         .spacing(2)
@@ -131,6 +136,7 @@ fn summary(shown: &ScreenData) -> Line<'static> {
         " lines/s ".dim(),
         bars(&rates, RATE_WIDTH).cyan(),
     ];
+
     let mut figure = |value: u64, what: &'static str| {
         parts.push(format!("  {}", short(value)).bold());
         parts.push(what.dim());
@@ -180,6 +186,7 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
         };
         return frame.render_widget(text.dim(), area);
     }
+
     let columns = board.tab.columns().iter().enumerate();
     let columns: Vec<_> = columns
         .filter(|(_, column)| column.from_width <= area.width)
@@ -191,6 +198,7 @@ fn draw_pane(frame: &mut Frame<'_>, board: &Board, now: DateTime<Utc>, area: Rec
         .header(head(board, &columns, &rows[0]))
         .column_spacing(2)
         .row_highlight_style(Style::new().reversed());
+
     // The selected row stays in view, with some of those before it.
     let height = usize::from(area.height.saturating_sub(1));
     let offset = (selected + 1).saturating_sub(height);
@@ -258,10 +266,12 @@ fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rec
         format!(", about {}", plain(topic)).into(),
     ]);
     frame.render_widget(title, head);
+
     let lines: Vec<_> = transcript.shown().collect();
     if lines.is_empty() {
         return frame.render_widget("Nobody has said a word yet.".dim(), said);
     }
+
     let (until, after) = lines.split_at(lines.len() - transcript.back());
     let width = usize::from(said.width);
     let rows = |lines: &[&MessageRow]| -> Vec<_> {
@@ -286,6 +296,7 @@ fn wrapped(said: &MessageRow, width: usize) -> Vec<Line<'static>> {
     let mark = if aside { "(aside) " } else { "" };
     let text = format!("{mark}{}", plain(&said.text));
     let rows = textwrap::wrap(&text, width.saturating_sub(indent.len()).max(10));
+
     let row = |(at, row): (usize, std::borrow::Cow<'_, str>)| {
         let words = Span::from(row.into_owned());
         let words = if aside { words.dim() } else { words };
@@ -338,6 +349,7 @@ fn foot(board: &Board) -> Line<'static> {
             "  Enter keeps it, Esc drops it".dim(),
         ]);
     }
+
     let mut parts = Vec::new();
     if !filter.is_empty() && board.transcript.is_none() {
         parts.push(format!("/{filter} ").yellow().bold());
@@ -378,6 +390,7 @@ fn draw_help(frame: &mut Frame<'_>, area: Rect) {
         .iter()
         .map(|(key, what)| Line::from(vec![format!("{key:<32}").bold(), Span::from(*what)]));
     let text = Text::from(lines.collect::<Vec<_>>());
+
     let width = text.width() + 4;
     let height = text.height() + 2;
     let size = |length: usize| Constraint::Length(u16::try_from(length).unwrap_or(u16::MAX));
@@ -389,6 +402,7 @@ fn draw_help(frame: &mut Frame<'_>, area: Rect) {
     } else {
         Block::new()
     };
+
     let area = area.centered(size(width), size(height));
     frame.render_widget(Clear, area);
     frame.render_widget(Paragraph::new(text).block(block), area);
