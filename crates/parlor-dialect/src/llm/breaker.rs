@@ -20,8 +20,8 @@ pub struct BreakerOptions {
 }
 
 impl Default for BreakerOptions {
-    /// Ten consecutive failures and no success for two seconds. A busy provider that answers now and then stays in
-    /// use; one that is down is left alone.
+    /// The breaker opens after ten consecutive failures with no success for two seconds. A busy provider that answers
+    /// now and then stays in use, while one that is down receives no more calls.
     fn default() -> Self {
         Self {
             failures: 10,
@@ -54,7 +54,7 @@ struct FailureStreak {
 }
 
 impl FailureStreak {
-    fn longer(self, now: DateTime<Utc>) -> Self {
+    fn with_failure(self, now: DateTime<Utc>) -> Self {
         Self {
             failures: self.failures.saturating_add(1),
             since: if self.failures == 0 { now } else { self.since },
@@ -88,7 +88,7 @@ impl Breaker {
         let probe = match *state {
             BreakerPhase::Closed(_) => false,
             BreakerPhase::Open { since } => {
-                let left = self.left(since);
+                let left = self.open_time_left(since);
                 if !left.is_zero() {
                     return Err(left);
                 }
@@ -106,7 +106,9 @@ impl Breaker {
     /// How much longer calls are refused, if at all. Does not use up the probe call.
     pub(super) fn refuses_for(&self) -> Option<Duration> {
         match *self.state.lock() {
-            BreakerPhase::Open { since } => Some(self.left(since)).filter(|left| !left.is_zero()),
+            BreakerPhase::Open { since } => {
+                Some(self.open_time_left(since)).filter(|left| !left.is_zero())
+            }
             BreakerPhase::Closed(_) | BreakerPhase::Trying { .. } => None,
         }
     }
@@ -120,7 +122,7 @@ impl Breaker {
     }
 
     /// The remaining open time. Zero if the clock was set back.
-    fn left(&self, since: DateTime<Utc>) -> Duration {
+    fn open_time_left(&self, since: DateTime<Utc>) -> Duration {
         let passed = (self.clock.now() - since).to_std().unwrap_or(Duration::MAX);
         self.options.open_for.saturating_sub(passed)
     }
@@ -142,7 +144,7 @@ impl Breaker {
             },
             (BreakerPhase::Closed(run), false, false) => {
                 let now = self.clock.now();
-                let run = run.longer(now);
+                let run = run.with_failure(now);
                 if self.is_too_long(run, now) {
                     BreakerPhase::Open { since: now }
                 } else {
@@ -218,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn failures_at_one_moment_do_not_open_it_until_they_have_gone_on_for_a_while() {
+    fn simultaneous_failures_open_it_only_after_they_have_lasted_long_enough() {
         let (closed, clock) = breaker();
         let failing_for = Duration::from_secs(2);
         let breaker = Breaker {
@@ -242,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn when_its_time_is_over_one_call_tries_and_closes_it() {
+    fn a_successful_probe_after_the_open_period_closes_it() {
         let (breaker, clock) = breaker();
         fail(&breaker, 3);
 
@@ -255,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_try_that_fails_opens_it_anew_and_one_given_up_leaves_it_to_the_next() {
+    fn a_failed_probe_reopens_it_and_an_abandoned_probe_allows_another() {
         let (breaker, clock) = breaker();
         fail(&breaker, 3);
         clock.advance(Duration::from_secs(10));

@@ -41,7 +41,8 @@ pub(super) struct Ticket {
     pub(super) reserved: UsageAmount,
 }
 
-/// A world's budget, for people and for its own life. Both count the same spending, against different limits.
+/// A world's two budgets: one for calls that serve people, and one for the world's background activity. Both count the
+/// same spending, but against different limits.
 pub(super) struct BudgetShares {
     people: WorldBudget,
     own_life: WorldBudget,
@@ -130,10 +131,12 @@ impl WorldBudget {
         if let Some(ticket) = self.take(calls, tokens) {
             return Ok(ticket);
         }
+
         let _one_at_a_time = self.asking.lock().await;
         if let Some(ticket) = self.take(calls, tokens) {
             return Ok(ticket);
         }
+
         // Other calls may use up the new lease first. Try a few rounds, then treat it as a refusal.
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
@@ -145,7 +148,7 @@ impl WorldBudget {
                 return Ok(ticket);
             }
         }
-        Err(self.spent(self.clock.now()))
+        Err(self.spent_error(self.clock.now()))
     }
 
     /// Refunds a call's unused reservation, or charges the excess.
@@ -168,6 +171,7 @@ impl WorldBudget {
             state.queue_correction(all || is_over);
             std::mem::take(&mut state.corrections)
         };
+
         for (day, by) in corrections {
             if by != UsageCorrection::default() {
                 self.store.correct(&self.of(day), by).await?;
@@ -192,9 +196,11 @@ impl WorldBudget {
             state.day = now.date_naive();
             state.spent_until = DateTime::UNIX_EPOCH;
         }
+
         if self.missing(&state, calls, tokens) != UsageAmount::default() {
             return None;
         }
+
         let mut ticket = Ticket {
             day: state.day,
             calls,
@@ -207,6 +213,7 @@ impl WorldBudget {
         if self.limits.tokens_max.is_some() {
             ticket.reserved.tokens = tokens;
         }
+
         state.lease.calls -= signed(ticket.reserved.calls);
         state.lease.tokens -= signed(ticket.reserved.tokens);
         state.used_at = now;
@@ -230,6 +237,7 @@ impl WorldBudget {
         if self.reserve(&of, self.full_lease(missing, tokens)).await? {
             return Ok(true);
         }
+
         let read = || self.store.spent(&of);
         let spent = self.with_retries("read what is spent", read).await?;
         let (calls_left, _) = self.limits.left(spent);
@@ -237,10 +245,11 @@ impl WorldBudget {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
             tokens: missing.tokens,
         };
-        let some = rest.calls > 0 || missing.calls == 0;
-        if some && self.reserve(&of, rest).await? {
+        let is_possible = rest.calls > 0 || missing.calls == 0;
+        if is_possible && self.reserve(&of, rest).await? {
             return Ok(true);
         }
+
         self.state.lock().spent_until = self.clock.now() + SPENT_FOR;
         Ok(false)
     }
@@ -252,10 +261,10 @@ impl WorldBudget {
         let many_tokens = tokens
             .saturating_mul(LEASE_CALLS_MAX)
             .min(share(self.limits.tokens_max));
-        let up = |missing: u64, to: u64| if missing == 0 { 0 } else { missing.max(to) };
+        let round_up = |missing: u64, to: u64| if missing == 0 { 0 } else { missing.max(to) };
         UsageAmount {
-            calls: up(missing.calls, many),
-            tokens: up(missing.tokens, many_tokens),
+            calls: round_up(missing.calls, many),
+            tokens: round_up(missing.tokens, many_tokens),
         }
     }
 
@@ -289,11 +298,12 @@ impl WorldBudget {
         }
     }
 
-    fn spent(&self, now: DateTime<Utc>) -> ModelError {
+    fn spent_error(&self, now: DateTime<Utc>) -> ModelError {
         let midnight = (now.date_naive() + TimeDelta::days(1))
             .and_time(chrono::NaiveTime::MIN)
             .and_utc();
         let wait = (midnight - now).to_std().unwrap_or_default();
+
         let but = if self.is_for_own_life {
             ", but for the people's share"
         } else {

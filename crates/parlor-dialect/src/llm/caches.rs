@@ -1,29 +1,31 @@
-//! Marks for the providers' caches of prompts. Cached input costs about a tenth.
+//! Prompt caching marks for the providers that need them. Cached input costs about a tenth of the normal price.
 //!
-//! Anthropic caches nothing without marks. OpenAI's current models match only at marks, and without one of ours they
-//! charge for caching the last turn with its note, which never comes again. Gemini, Ollama and the rest need none.
+//! Anthropic caches nothing without marks. OpenAI's current models match the cache only at marks. If Parlor sets none,
+//! they charge for caching the last turn including its note, which no later request repeats. Gemini, Ollama and the
+//! other providers need no marks.
 
 use super::model::{CacheMark, ModelRequest, PromptTurn, TurnRole};
 use super::spec::{NamedModel, Provider};
 use super::tools;
 use serde_json::{Value, json};
 
-/// Both providers write at four marks. One ends the system text. The others end the latest turns of people, because
-/// OpenAI finds what the last request wrote only if this one has the same mark.
+/// Both providers write the cache at up to four marks. One mark ends the system text. The others end the latest user
+/// turns, because OpenAI finds what the previous request cached only if this request has a mark in the same place.
 const MARKED_TURNS_MAX: usize = 3;
-/// The first of OpenAI's models that takes marks.
+/// The first OpenAI model version that accepts marks.
 const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
 
-/// Far less than any model with marks takes.
+/// This is far smaller than the context of any model that accepts marks.
 const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
 
-/// The context of a model with marks that reports none, as OpenAI's don't. A short history is cut often, and each cut
-/// loses the cache; a long one that is cached costs less.
+/// Returns the context size to assume for a model that accepts marks but does not report its context, as is the case
+/// with OpenAI's. A short history is trimmed often, and every trim invalidates the cache, so a long cached history
+/// costs less.
 pub(super) fn assumed_context(model: &NamedModel) -> Option<u32> {
     MarkStyle::of(model).map(|_| ASSUMED_CONTEXT_TOKENS)
 }
 
-/// Whose marks a model takes.
+/// The provider whose style of marks a model accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MarkStyle {
     Anthropic,
@@ -31,8 +33,8 @@ pub(super) enum MarkStyle {
 }
 
 impl MarkStyle {
-    /// Here the name has to decide: a gateway in OpenAI's format tells in no other way whose model it serves, and
-    /// many servers refuse messages in parts without saying why.
+    /// The decision has to rest on the model's name. A gateway that uses OpenAI's format gives no other indication of
+    /// whose model it serves, and many servers reject multi-part messages without saying why.
     pub(super) fn of(model: &NamedModel) -> Option<Self> {
         let name = model.model().to_lowercase();
         match model.provider() {
@@ -68,7 +70,7 @@ fn gpt_version(name: &str) -> Option<(u32, u32)> {
     Some((major, minor.parse().ok()?))
 }
 
-/// Adds to a request's `body` what its provider needs in order to cache the marked beginning, and no more than that.
+/// Adds to a request's `body` what its provider needs in order to cache the marked prefix, and nothing beyond it.
 pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedModel) {
     let Some(style) = MarkStyle::of(model) else {
         return;
@@ -76,6 +78,7 @@ pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedM
     if style == MarkStyle::OpenAi {
         body["prompt_cache_options"] = json!({ "mode": "explicit" });
     }
+
     let Some(mark) = request.cache_mark else {
         return;
     };
@@ -101,21 +104,24 @@ fn marked_turns(
         if !turn.uses.is_empty() {
             return tools::raw_messages(turn, provider);
         }
-        let lasting_bytes = match index.cmp(&mark.turn) {
+
+        let cached_bytes = match index.cmp(&mark.turn) {
             std::cmp::Ordering::Less => turn.text.len(),
             std::cmp::Ordering::Equal => mark.bytes,
             std::cmp::Ordering::Greater => 0,
         };
-        let halves = turn.text.split_at_checked(lasting_bytes);
-        let (lasting, passing) = halves.unwrap_or(("", &turn.text));
+        let halves = turn.text.split_at_checked(cached_bytes);
+        let (cached, uncached) = halves.unwrap_or(("", &turn.text));
+
         let mut parts = vec![plain(&turn.text)];
-        if turn.role == TurnRole::User && marks_left > 0 && !lasting.trim().is_empty() {
+        if turn.role == TurnRole::User && marks_left > 0 && !cached.trim().is_empty() {
             marks_left -= 1;
-            parts = vec![style.marked(lasting)];
-            parts.extend((!passing.trim().is_empty()).then(|| plain(passing)));
+            parts = vec![style.marked(cached)];
+            parts.extend((!uncached.trim().is_empty()).then(|| plain(uncached)));
         }
         vec![json!({ "role": turn.role, "content": parts })]
     });
+
     let mut messages: Vec<_> = latest_first.collect();
     messages.reverse();
     messages.into_iter().flatten().collect()

@@ -1,11 +1,10 @@
-//! A model client: one transport inside a queue, a circuit breaker, retries and a
-//! deadline.
+//! A model client, which wraps one transport in a queue, a circuit breaker, retries and a deadline.
 //!
 //! ```text
 //! call ──▶ deadline ──▶ retries ──▶ breaker ──▶ queue ──▶ one attempt (timeout) ──▶ provider
 //! ```
 //!
-//! A slot is held while an attempt is on its way and not while a retry waits.
+//! A call holds a slot in the queue during an attempt, but not while it waits to retry.
 
 mod attempts;
 
@@ -33,8 +32,8 @@ use super::options::ClientOptions;
 use super::spec::NamedModel;
 use super::transport::Transport;
 
-/// How long the same words of a provider are not logged again.
-const SAID_AGAIN_AFTER: Duration = Duration::from_secs(10);
+/// An identical error message from a provider is not logged again within this time.
+const LOG_AGAIN_AFTER: Duration = Duration::from_secs(10);
 
 /// What all clients of a process are built from.
 pub(super) struct ClientSetup {
@@ -66,7 +65,7 @@ pub(super) struct Client {
     setup: Arc<ClientSetup>,
     /// Counts calls, so that each gets its own dice.
     calls: AtomicU64,
-    /// What the provider said last about a failure, and when that was logged.
+    /// The provider's last error message, and when it was logged.
     logged: Mutex<Option<(String, Instant)>>,
 }
 
@@ -123,14 +122,15 @@ impl Client {
         super::token_metrics::count(self.name(), spent);
     }
 
-    /// Logs the provider's own words. They are not part of the error's message, which goes to many places.
-    fn log_words(&self, error: &ModelError) {
+    /// Logs the provider's own error message. It is kept out of the error's `message`, which is shown in many places.
+    fn log_provider_message(&self, error: &ModelError) {
         let Some(said) = &error.provider_said else {
             return;
         };
+
         let mut logged = self.logged.lock();
         let is_recent =
-            |(last, at): &(String, Instant)| last == said && at.elapsed() < SAID_AGAIN_AFTER;
+            |(last, at): &(String, Instant)| last == said && at.elapsed() < LOG_AGAIN_AFTER;
         if !logged.as_ref().is_some_and(is_recent) {
             *logged = Some((said.clone(), Instant::now()));
             tracing::warn!(fault = %error.kind, %error, provider_said = said, "a request to a model failed");
@@ -167,6 +167,7 @@ impl Model for Client {
         let started = Instant::now();
         let waits = self.setup.dice.roll(&format!("waits of call {number}"));
         let result = ModelCall::new(self, request, waits).complete(sink).await;
+
         let took = started.elapsed();
         self.count(&result, took);
         if let Some(span) = span {

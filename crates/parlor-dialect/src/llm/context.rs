@@ -32,7 +32,7 @@ const NAMES: [&str; 8] = [
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ContextSize {
     pub(super) tokens: u32,
-    /// An Ollama model was made with this `num_ctx`, so requests name no other.
+    /// The Ollama model was created with this `num_ctx`, so requests must not set another.
     pub(super) is_fixed: bool,
 }
 
@@ -53,6 +53,7 @@ impl ReportedContext {
         if known.is_some_and(|(_, at)| at.elapsed() < holds_for) {
             return before;
         }
+
         let asked = tokio::time::timeout(TIME_MAX, ask(model, http)).await;
         let tokens = asked.ok().flatten().or(before);
         *known = Some((tokens, Instant::now()));
@@ -87,6 +88,7 @@ async fn ask_compatible(base: &str, name: &str, http: &reqwest::Client) -> Optio
     if let Some(tokens) = entry.and_then(context_in) {
         return Some(tokens);
     }
+
     let root = base.trim_end_matches("/v1");
     // llama.cpp's model list has the trained size; `/props` has the size it was started with.
     let props = body(http.get(format!("{root}/props"))).await;
@@ -94,11 +96,12 @@ async fn ask_compatible(base: &str, name: &str, http: &reqwest::Client) -> Optio
     if let Some(tokens) = started.or_else(|| count(&entry?["meta"]["n_ctx_train"])) {
         return Some(tokens);
     }
+
     let studio = body(http.get(format!("{root}/api/v0/models"))).await?;
     loaded_by_lm_studio(entry_of(&studio, name)?)
 }
 
-/// It loads a model with far less than the most that the model can do, unless that is little.
+/// LM Studio loads a model with a context far below the model's maximum, unless that maximum is small.
 fn loaded_by_lm_studio(entry: &Value) -> Option<u32> {
     let most = count(&entry["max_context_length"]).filter(|most| *most <= LM_STUDIO_TOKENS);
     count(&entry["loaded_context_length"]).or(most)
@@ -119,7 +122,7 @@ fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
     })
 }
 
-/// A server with one model answers to any name.
+/// A server with only one model serves it under any name.
 fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     match list.get("data").unwrap_or(list).as_array()?.as_slice() {
         [only] => Some(only),
@@ -144,7 +147,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_context_is_found_where_each_server_tells_it() {
+    fn the_context_size_is_found_in_each_servers_model_list() {
         let tokens = |list: Value| entry_of(&list, "b").and_then(context_in);
         let two =
             json!({"data": [{"id": "a", "context_length": 1}, {"id": "b", "context_length": 9}]});

@@ -31,7 +31,7 @@ impl Decider {
         }
     }
 
-    /// The length of replies stays the decider's own: half a decision is none.
+    /// Sets the sampling. The reply length remains the decider's own, because a truncated decision is useless.
     #[must_use]
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
@@ -64,6 +64,7 @@ impl DecisionModel for Decider {
             reason: format!("the schema of '{}' can't be used: {error}", question.name),
             retryable: false,
         })?;
+
         let call = Call::new(&*self.model, question.payer)
             .ranked(CallRank::World)
             .with_sampling(self.sampling);
@@ -94,6 +95,7 @@ fn read(reply: &str, schema: &Validator<'_>, question: &DecisionRequest) -> Resu
             wrong.keyword
         ));
     }
+
     for check in &question.checks {
         check(&decision)?;
     }

@@ -50,7 +50,7 @@ pub struct LlmDialect {
     limits: PromptLimits,
     /// True if the world sets no context limit: chats then use the one that the provider reports, if any.
     context_by_provider: bool,
-    /// The world's settings, and the server's for what it leaves out.
+    /// The world's settings, with the server's as defaults.
     sampling: Sampling,
     on_failure: OnFailure,
     world: Slug,
@@ -58,7 +58,7 @@ pub struct LlmDialect {
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
-    /// The names of the models that take no tools.
+    /// The names of the models that do not support tools.
     without_tools: Mutex<HashSet<String>>,
 }
 
@@ -86,6 +86,7 @@ impl LlmDialect {
                 own.insert(text.to_owned(), choose(Some(text))?);
             }
         }
+
         let names = world.cast.iter().map(|c| c.name.as_str());
         Ok(Self {
             choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
@@ -109,12 +110,12 @@ impl LlmDialect {
         !matches!(self.choice_for(character), ModelChoice::Nobody)
     }
 
-    /// True if the line belongs to the world's own life, and that is to do without a model.
+    /// True if the line is part of the world's background activity, and that activity currently runs without a model.
     pub(crate) fn leaves_to_script(&self, prompt: &Prompt) -> bool {
         rank_of(prompt) == CallRank::World && self.keeps_own_life_scripted()
     }
 
-    /// Asks the model of characters that don't name their own for decisions of at most `tokens_out_max` tokens.
+    /// Returns a decider that asks the dialect's default model, with replies of at most `tokens_out_max` tokens.
     pub(crate) fn decider(&self, tokens_out_max: u32) -> Option<Decider> {
         match &self.choice {
             ModelChoice::Model(model) if !self.keeps_own_life_scripted() => {
@@ -141,6 +142,7 @@ impl LlmDialect {
                 return Err(PortError::terminal("language model", "none is named"));
             }
         };
+
         let said = self.ask(&**model, prompt, pieces).await;
         let spent = said.as_ref().err().map(|error| error.spent);
         let said = said.map_err(|error| self.failed(error, prompt));
@@ -174,7 +176,7 @@ impl LlmDialect {
         }
     }
 
-    /// A model that refuses tools, and answers without them, is not offered any again.
+    /// If a model rejects a request with tools and then answers one without them, it is not offered tools again.
     async fn ask_with_actions(
         &self,
         model: &dyn Model,
@@ -189,12 +191,14 @@ impl LlmDialect {
                 said => return said,
             }
         }
+
         let said = call.acting_without_tools(request, wanted).await?;
         self.without_tools.lock().insert(name);
         Ok(said)
     }
 
-    /// The call for a line. A talk with people gets the whole context, unless the world sets a size.
+    /// Prepares the call for a line. A conversation with people may use the model's whole context, unless the world
+    /// sets a size.
     fn call<'a>(&self, model: &'a dyn Model, prompt: &Prompt) -> Call<'a> {
         let call = Call::new(model, prompt.payer)
             .ranked(rank_of(prompt))
@@ -208,8 +212,8 @@ impl LlmDialect {
         }
     }
 
-    /// The request's own wishes, then the character's settings, the world's and the server's. A request can't have a
-    /// longer reply than one of them allows.
+    /// Combines the sampling settings. The request's take precedence over the character's, then the world's, then the
+    /// server's. The exception is the reply length, which a request can lower but not raise.
     fn sampling_for(&self, prompt: &Prompt) -> Sampling {
         let set = prompt.speaker.sampling.or(self.sampling);
         let asked = prompt.chat.as_ref().map(|chat| chat.sampling);
@@ -257,6 +261,7 @@ impl LlmDialect {
         let Some(chat) = &prompt.chat else {
             return speakers;
         };
+
         let speakers = if prompt.is_roleplay() {
             speakers.in_roleplay()
         } else {
@@ -276,10 +281,12 @@ impl LlmDialect {
         }
     }
 
+    /// Converts a failed call to a port error, which is retryable if the line should wait for the model.
+    ///
     /// With `on_failure = "wait"`, the line waits out any failure that time or an operator can fix. A failure that
-    /// would only recur always falls back: a model that keeps talking nonsense must not stall a conversation
-    /// forever. Nor does gossip about a person wait for a budget, because it would hold up their room, nor a
-    /// conversation among characters for the budget of whoever started it.
+    /// would only recur always falls back, so that a model that keeps producing nonsense can't stall a conversation
+    /// forever. Two kinds of line never wait for a budget: gossip about a person, because it would hold up that
+    /// person's room, and a conversation among characters when the spent budget is that of whoever started it.
     fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
@@ -288,6 +295,7 @@ impl LlmDialect {
             ModelFault::Timeout => AnswerState::TooSlow,
             _ => AnswerState::Unavailable,
         };
+
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
         let holds_up_others =
             is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
@@ -295,6 +303,7 @@ impl LlmDialect {
         let objection = tools::objection(&error, prompt);
         let has_no_stand_in = prompt.form().is_some_and(ReplyForm::needs_model);
         let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;
+
         let error = if waits && !recurs && !is_unpaid {
             let wait = error.retry_after;
             PortError::retryable("language model", error).with_retry_after(wait)
@@ -348,6 +357,7 @@ impl ChatModel for LlmDialect {
         let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
             return Err(PortError::terminal("language model", "none is available"));
         };
+
         // A summary is not in the character's voice.
         let call = self
             .call(&**model, prompt)

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 use tokio::sync::mpsc::error::TrySendError;
 
-/// How long a watcher waits for a reply that may be reasoning, but shows no sign of it.
+/// How long a reply is held back from a watcher if it may be reasoning but shows no sign of that.
 const DOUBT_TIME_MAX: Duration = Duration::from_millis(150);
 
 /// Builds a line from a streaming reply.
@@ -21,7 +21,7 @@ pub(super) struct LineDraft<'a> {
     watcher: Option<&'a mpsc::Sender<String>>,
     unsent: String,
     line: Option<String>,
-    /// When the first piece came.
+    /// When the first piece arrived.
     began: Option<Instant>,
 }
 
@@ -85,14 +85,17 @@ impl ReplySink for LineDraft<'_> {
         {
             self.stream.hurry();
         }
+
         if let Some(more) = self.stream.feed(piece) {
             self.repeats.add(&more);
             self.unsent.push_str(&more);
         }
+
         // Hold the text back while the line may still turn out to be a repeat.
         if !self.repeats.may_become_one() {
             self.send();
         }
+
         self.line = self.stream.ended();
         match self.line {
             Some(_) => ControlFlow::Break(()),

@@ -1,4 +1,4 @@
-//! An embedding model, behind the same client, retries and budgets as one that speaks.
+//! An embedding model, which uses the same client, retries and budgets as a chat model.
 
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, TurnRole};
 use async_trait::async_trait;
@@ -23,10 +23,10 @@ impl Embedder for ModelEmbedder {
                 .iter()
                 .map(|text| PromptTurn::new(TurnRole::User, text))
                 .collect(),
-            // Nobody waits for a second attempt: words do the work meanwhile.
+            // A person should not have to wait for a retry. Recall by keywords is used in the meantime.
             attempts_max: payer.map(|_| 1),
             payer,
-            // A person pays only for the line that they wait to have answered.
+            // A person pays only for embedding the line that is waiting for an answer.
             rank: payer.map_or(CallRank::Upkeep, |_| CallRank::Person),
             wants_embeddings: true,
             ..ModelRequest::default()

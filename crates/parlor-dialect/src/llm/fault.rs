@@ -1,6 +1,7 @@
-//! Turns what went wrong with a request into a [`ModelError`], and into a clue about the model.
+//! Converts a failed request to a [`ModelError`] and, where possible, a clue about what the model supports.
 //!
-//! An error's message has only the provider's status and code. Its own words are kept apart, for the operator.
+//! An error's message contains only the provider's status and code. The provider's own text is kept separately, for the
+//! operator.
 
 mod echoes;
 mod meaning;
@@ -21,7 +22,7 @@ use super::model::{ModelError, ModelFault, ModelRequest};
 use super::prompt_size::StatedSize;
 use provider_error::{ProviderError, retry_after};
 
-// The endings of messages that more than one place gives.
+// Message endings that are used in more than one place.
 pub(super) const UNREADABLE: &str = "sent a reply that can't be read";
 pub(super) const NOT_JSON: &str = "sent something other than JSON; is it the right address?";
 pub(super) const TOO_SLOW: &str =
@@ -33,7 +34,7 @@ pub(super) struct RequestFailure {
     /// Boxed, because it is returned through many functions.
     pub(super) error: Box<ModelError>,
     pub(super) clue: Option<Clue>,
-    /// The model has probably read the prompt, so that it is paid for. A rejected request is not.
+    /// The model has probably read the prompt, so the request is billed. A rejected request is not.
     pub(super) is_processed: bool,
 }
 
@@ -41,7 +42,7 @@ pub(super) enum Clue {
     /// What the provider says is wrong with the request.
     Complaint(String),
     NoSystemRole,
-    /// It takes tools only if it is told not to reason.
+    /// The model accepts tools only if it is told not to reason.
     ToolsOrReasoning,
     TooLong(Option<StatedSize>),
     OutOfMemory,
@@ -49,7 +50,7 @@ pub(super) enum Clue {
     StillReasoning,
     /// The tokens ran out before anything was said.
     RanOut,
-    /// What came in place of a stream can't be read as one.
+    /// The response to a streaming request can't be read as a stream.
     CannotStream,
 }
 
@@ -85,7 +86,7 @@ pub(super) struct ErrorContext<'a> {
     pub(super) host: &'a str,
     /// The key that was sent, so that it can be kept out of errors.
     pub(super) key: Option<&'a ProviderKey>,
-    /// What was asked, for the same reason.
+    /// The request, so that its text can be kept out of errors too.
     pub(super) request: Option<&'a ModelRequest>,
     /// The current time, for a `Retry-After` that holds a date.
     pub(super) now: DateTime<Utc>,
@@ -108,7 +109,7 @@ impl ErrorContext<'_> {
             genai::Error::WebModelCall { webc_error, .. }
             | genai::Error::WebAdapterCall { webc_error, .. } => self.web(webc_error),
             genai::Error::WebStream { error, .. } => self.stream(error.as_ref()),
-            // The library can't read events in which `error` is written although it is not set.
+            // The client library can't read events that contain an empty `error` field.
             genai::Error::ChatResponse { body, .. } if body.is_null() || body == "" => {
                 self.garbage(UNREADABLE).with(Clue::CannotStream)
             }
@@ -187,7 +188,7 @@ impl ErrorContext<'_> {
         self.reported(&reported, &format!("answered {}", status.as_u16()))
     }
 
-    /// An error in a response whose status was good.
+    /// Handles an error in the body of a response that had a success status.
     pub(super) fn in_place_of_reply(&self, error: &Value) -> RequestFailure {
         let reported = ProviderError::of(error);
         let status = reported.status.map(|status| format!(" {status}"));
@@ -208,6 +209,7 @@ impl ErrorContext<'_> {
             Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
             _ => advice(kind),
         };
+
         let mut error = self.error(kind, &format!("{what}{word}; {advice}"));
         error.retry_after = reported.retry_delay;
         error.provider_said = echoes::for_operator(&reported.text, self.key, self.request);
@@ -265,6 +267,7 @@ fn cause_of(error: &reqwest::Error) -> &'static str {
             _ => "its certificate is not valid: expired, or for another name",
         };
     }
+
     let innermost = causes
         .iter()
         .rev()
@@ -297,7 +300,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn an_error_repeats_a_code_and_never_a_message_or_the_key() {
+    fn an_error_quotes_the_code_but_never_the_message_or_the_key() {
         let key = ProviderKey::new("sk_secret").unwrap();
         let asked = ErrorContext {
             name: "openai:m",

@@ -95,8 +95,9 @@ pub(super) async fn body(
     Ok(Some(body))
 }
 
-/// The authorities that webhooks trust too: those in `SSL_CERT_FILE` and `SSL_CERT_DIR`, or else the system's.
-/// Mozilla's are added, so that a private authority doesn't shut out the providers, and a bare container needs none.
+/// The trusted certificate authorities. As for webhooks, these are the ones in `SSL_CERT_FILE` and `SSL_CERT_DIR`, or
+/// else the system's. Mozilla's are added, so that configuring a private authority doesn't lock out the providers, and
+/// so that a bare container works without any.
 static ROOTS: LazyLock<Arc<rustls::RootCertStore>> = LazyLock::new(|| {
     let mut roots = rustls::RootCertStore {
         roots: webpki_roots::TLS_SERVER_ROOTS.to_vec(),
@@ -125,6 +126,7 @@ fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, C
         let version = HeaderValue::from_static(ANTHROPIC_VERSION);
         headers.insert("anthropic-version", version);
     }
+
     if let Some(key) = key {
         let (name, text) = match provider {
             Provider::Gemini => ("x-goog-api-key", key.expose().to_owned()),

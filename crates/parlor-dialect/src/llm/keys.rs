@@ -45,7 +45,8 @@ impl ProviderKey {
         text.contains(&self.0)
     }
 
-    /// A provider's `text` with `***` for every word that echoes this key: whole, in part, or masked in the middle.
+    /// Replaces every word of a provider's `text` that echoes this key with `***`, whether the word has the whole key,
+    /// a part of it, or the key masked in the middle.
     pub fn hidden_in(&self, text: &str) -> String {
         let length = ECHO_CHARS_MIN.min(self.0.len());
         // A key is ASCII, so it can be cut anywhere.
@@ -147,7 +148,7 @@ impl ProviderKeys {
         self
     }
 
-    /// Sends `key` to the endpoint of `at` and nowhere else, and keeps the provider's key away from there.
+    /// Sends `key` only to the endpoint of `at`. The provider's key is not sent to that endpoint.
     #[must_use]
     pub fn with_endpoint(mut self, at: NamedModel, key: Option<ProviderKey>, from: &str) -> Self {
         let from = from.to_owned();
@@ -168,7 +169,7 @@ impl ProviderKeys {
         }
     }
 
-    /// Where the access to `model` was given, for display.
+    /// Returns where the key for `model` came from, for display.
     pub fn origin_of(&self, model: &NamedModel) -> Option<&str> {
         match self.endpoint_of(model) {
             Some(endpoint) => Some(&endpoint.from),
@@ -246,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_key_is_refused_without_being_repeated() {
+    fn an_invalid_key_is_refused_without_being_repeated() {
         for pairs in [
             &[("OPENAI_API_KEY", "sk secret")][..],
             &[

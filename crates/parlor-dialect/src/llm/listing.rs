@@ -11,7 +11,7 @@ use serde_json::Value;
 /// Maximum size of a model list, in bytes.
 const LIST_BYTES_MAX: usize = 8 << 20;
 
-/// The names of the models that write text at the transport's endpoint, in the provider's order.
+/// Returns the names of the text generation models at the transport's endpoint, in the provider's order.
 pub(super) async fn names(
     transport: &Transport,
     now: DateTime<Utc>,
@@ -20,6 +20,7 @@ pub(super) async fn names(
         name: "the provider",
         ..transport.errors(now)
     };
+
     let request = transport.http.get(address(&transport.model));
     let response = request.timeout(transport.options.timeout).send().await;
     let response = response.map_err(|error| *errors.connection(&error).error)?;
@@ -29,6 +30,7 @@ pub(super) async fn names(
     let body = body.map_err(|error| *errors.connection(&error).error)?;
     let body = body.ok_or_else(|| errors.error(ModelFault::Garbage, "sent too long a list"))?;
     let body = String::from_utf8_lossy(&body);
+
     let no_list = || {
         let what = "has no list of models; is it the right address?";
         errors.error(ModelFault::BadRequest, what)
@@ -40,6 +42,7 @@ pub(super) async fn names(
             _ => *error,
         });
     }
+
     let list = serde_json::from_str(&body);
     let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
     let mut names = names_in(&list, transport.model.provider()).ok_or_else(no_list)?;
@@ -57,7 +60,7 @@ fn address(endpoint: &NamedModel) -> String {
     format!("{}/{path}", endpoint.base())
 }
 
-/// `None` if this is not the provider's form of a list.
+/// Returns `None` if `list` is not in the provider's list format.
 fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
     let (entries, field) = match provider {
         Provider::OpenAi | Provider::Anthropic => (list.get("data").unwrap_or(list), "id"),
@@ -77,7 +80,8 @@ fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
     Some(names.map(str::to_owned).collect())
 }
 
-/// Most lists tell in no other way that a model writes no text. One that is left out can still be named.
+/// Most lists have no other indication that a model can't generate text. A model that is wrongly left out can still be
+/// named explicitly.
 fn is_for_search(name: &str) -> bool {
     let name = name.to_lowercase();
     ["embed", "minilm", "bge-", "rerank"]

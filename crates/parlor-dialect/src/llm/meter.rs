@@ -27,7 +27,7 @@ pub struct UsageMeter {
     pub(super) clock: Arc<dyn Clock>,
     budgets: Mutex<BTreeMap<Slug, Arc<BudgetShares>>>,
     counts: Mutex<UsageCounts>,
-    /// The latest one of each model, until it is written.
+    /// The latest failure of each model, until it is written to the store.
     failures: Mutex<BTreeMap<String, ModelFailure>>,
     pub(super) people: Arc<PersonLedger>,
 }
@@ -91,6 +91,7 @@ impl UsageMeter {
             budget.flush(all).await?;
         }
         self.flush_counts().await?;
+
         let failures = std::mem::take(&mut *self.failures.lock());
         for failure in failures.values() {
             self.store.note_failure(failure).await?;
@@ -103,6 +104,7 @@ impl UsageMeter {
         if counts.is_empty() {
             return Ok(());
         }
+
         let entries: Vec<_> = counts
             .into_iter()
             .map(|((of, model), usage)| UsageEntry { of, model, usage })
@@ -116,12 +118,14 @@ impl UsageMeter {
         written
     }
 
-    /// Keeps why a call failed, for the operator. An open breaker is no news, and would hide what opened it.
+    /// Records why a call failed, for the operator. An open breaker is not recorded, because that would overwrite the
+    /// failure that opened it.
     pub(super) fn note_failure(&self, model: &str, error: &ModelError) {
         let is_own_refusal = error.requests == 0 || error.kind == ModelFault::BreakerOpen;
         if is_own_refusal && error.provider_said.is_none() {
             return;
         }
+
         let failure = ModelFailure {
             model: model.to_owned(),
             at: self.clock.now(),

@@ -1,5 +1,5 @@
-//! One call under the [`UsageMeter`]: admitted by the budgets of its world and its payer, and charged to both
-//! however it ends.
+//! Metering of a single call by the [`UsageMeter`]. The call is admitted by the budgets of its world and its payer, and
+//! is charged to both however it ends.
 
 use super::budget::{BudgetShares, Ticket, WorldBudget};
 use super::meter::UsageMeter;
@@ -49,7 +49,7 @@ struct MeteredModel {
 
 /// A call that the budgets allow.
 struct AdmittedCall {
-    /// Held to the attempts and the reply that can be paid for.
+    /// The request, with its attempts and reply length limited to the remaining budget.
     request: ModelRequest,
     ticket: Ticket,
     person: Option<PersonCall>,
@@ -76,19 +76,21 @@ impl MeteredModel {
     ) -> Result<AdmittedCall, ModelError> {
         let people = &self.meter.people;
         let mut request = request.clone();
-        let most = TokenCount::new(tokens_in, request.tokens_out_max.into());
-        let most = people.rules.spending_max(self.name(), most);
+        let worst_case = TokenCount::new(tokens_in, request.tokens_out_max.into());
+        let worst_case = people.rules.spending_max(self.name(), worst_case);
         let person = match request.payer {
-            Some(account) => Some(people.admit(account, self.today(), most).await?),
+            Some(account) => Some(people.admit(account, self.today(), worst_case).await?),
             None => None,
         };
-        // Half of a JSON object is worth nothing.
+
+        // Shorten the reply to what the person can afford, unless it is JSON, which is useless when truncated.
         if let Some(person) = person.as_ref().filter(|_| request.schema.is_none()) {
             let left = people
                 .rules
                 .reply_tokens_max(self.name(), person.taken, tokens_in);
             request.tokens_out_max = request.tokens_out_max.min(left);
         }
+
         let own_max = self.model.attempts_max().max(1);
         let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
         let tokens = tokens_in + u64::from(request.tokens_out_max);
@@ -146,6 +148,7 @@ impl Model for MeteredModel {
             ticket,
             person,
         } = admitted.inspect_err(count_refusal)?;
+
         let progress = PartialReply::default();
         let mut call = MeteredCall {
             metered: self,
@@ -156,6 +159,7 @@ impl Model for MeteredModel {
             tokens_in,
             progress: sink.is_some().then_some(&progress),
         };
+
         let asking = async {
             match sink {
                 Some(sink) => {
@@ -173,6 +177,7 @@ impl Model for MeteredModel {
             },
             None => asking.await,
         };
+
         call.settle(&result);
         if let Some(counting) = call.counting.take() {
             // Wait so that the person's usage includes this answer, but not long if the store is unavailable.
@@ -253,6 +258,7 @@ impl MeteredCall<'_> {
                 (calls, error.spent)
             }
         };
+
         let spent = capped(spent);
         self.charge(ticket.day, calls, spent);
         self.budget.settle(&ticket, calls, spent.total());
@@ -271,6 +277,7 @@ impl MeteredCall<'_> {
             usage.tokens += spent.tokens;
             usage.cost_micros += spent.cost_micros;
         });
+
         if let (Some(person), Ok(runtime)) = (self.person.take(), Handle::try_current())
             && (calls > 0 || tokens.total() > 0)
         {
@@ -284,6 +291,7 @@ impl Drop for MeteredCall<'_> {
         let Some(ticket) = self.ticket.take() else {
             return;
         };
+
         let (calls, tokens_out) = self.progress.map_or((1, 0), |progress| {
             let requests = progress.requests.load(Ordering::Relaxed);
             (requests, progress.tokens.load(Ordering::Relaxed))
@@ -296,15 +304,16 @@ impl Drop for MeteredCall<'_> {
                 ticket.reserved.tokens.max(tokens.total()),
             ),
         };
+
         self.budget.settle(&ticket, spent_calls, spent_tokens);
         self.charge(ticket.day, calls, tokens);
         self.metered.failed(ticket.day, "given_up");
-        // The client counts only the calls that it sees end.
+        // The client records metrics only for calls that run to their end.
         token_metrics::count(self.metered.name(), tokens);
     }
 }
 
-/// No count above [`TOKENS_MAX`], and no part above its whole.
+/// Caps each count at [`TOKENS_MAX`], and each partial count at the total that it is part of.
 fn capped(tokens: TokenCount) -> TokenCount {
     let read = tokens.read.min(TOKENS_MAX);
     let written = tokens.written.min(TOKENS_MAX);

@@ -33,7 +33,7 @@ pub trait ReplySink: Send {
     fn sent(&mut self) {}
 }
 
-/// Takes a streamed reply for a caller who wants it whole.
+/// A sink that ignores the pieces, for a caller that streams the reply but only needs the complete text.
 pub(super) struct Unwatched;
 
 impl ReplySink for Unwatched {
@@ -49,12 +49,12 @@ impl ReplySink for Unwatched {
 /// Whom a call is for. The queue of a provider serves them in this order.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CallRank {
-    /// Somebody waits for it.
+    /// A person is waiting for the reply.
     #[default]
     Person,
-    /// What people's talks need later: summaries, embeddings, gossip about them.
+    /// Work that conversations with people need later: summaries, embeddings and gossip about them.
     Upkeep,
-    /// A world's own life: what characters say and do among themselves.
+    /// A world's background activity: what characters say and do among themselves.
     World,
 }
 
@@ -68,8 +68,8 @@ pub(super) fn reborrowed<'a>(
     }
 }
 
-/// One language model behind one endpoint. Implementations bound their own time: once it is a call's
-/// turn, its reply begins within the deadline they were built with.
+/// One language model behind one endpoint. Implementations enforce their own time limit: once a call leaves the queue,
+/// its reply begins within the deadline that they were built with.
 #[async_trait]
 pub trait Model: Send + Sync {
     /// Provider and model, as in a [`super::ModelSpec`] without its address:
@@ -116,9 +116,10 @@ pub struct ModelHabits {
     /// model needs it.
     pub has_untried_settings: bool,
     pub thinks_aloud: ThinksAloud,
-    /// The longest prompt that it is known to accept after it refused one, as [`estimate`] counts.
+    /// After the model has refused a prompt as too long, the longest prompt that it is known to accept, as counted by
+    /// [`estimate`].
     pub prompt_tokens_max: Option<u32>,
-    /// A context that it surely has, for when its provider reports none.
+    /// A context size that the model certainly has, for use if its provider reports none.
     pub assumed_context: Option<u32>,
 }
 
@@ -145,10 +146,10 @@ pub struct ModelRequest {
     pub turns: Vec<PromptTurn>,
     /// Maximum number of tokens in the reply.
     pub tokens_out_max: u32,
-    /// What is left out is not sent. The length of the reply is `tokens_out_max`.
+    /// Settings that are unset are not sent. The reply length is taken from `tokens_out_max`.
     #[serde(default)]
     pub sampling: Sampling,
-    /// Where the beginning ends that later requests will repeat, if they will.
+    /// The end of the prefix that later requests will repeat, if there is one.
     #[serde(skip)]
     pub cache_mark: Option<CacheMark>,
     /// Stop sequences: the reply ends before any of them. Providers accept at most four.
@@ -158,7 +159,8 @@ pub struct ModelRequest {
     /// A client's tools and format. Unlike `schema`, they are never left out.
     #[serde(default, skip_serializing_if = "ReplyForm::is_plain")]
     pub form: ReplyForm,
-    /// A client has set `tokens_out_max`: it gets what was written until then, and a model that reasons gets no more.
+    /// A client has set `tokens_out_max`. It receives whatever was written up to that limit, which is not raised for a
+    /// model that reasons.
     #[serde(skip)]
     pub has_firm_limit: bool,
     /// Limits this call to fewer requests than the client would make.
@@ -169,16 +171,16 @@ pub struct ModelRequest {
     pub payer: Option<Uuid>,
     #[serde(skip)]
     pub rank: CallRank,
-    /// A client of `/v1` has shaped it, so its refusal says nothing about other requests.
+    /// A client of `/v1` has shaped this request, so a refusal of it says nothing about other requests.
     #[serde(skip)]
     pub is_from_client: bool,
-    /// How much a client wants the model to reason, in the words of OpenAI's API.
+    /// How much a client wants the model to reason, as a value of OpenAI's API.
     #[serde(skip)]
     pub reasoning_effort: Option<String>,
-    /// The reply may be long, so reasoning within its text is not held to the attempt's timeout.
+    /// The reply may be long, so the attempt's timeout does not apply to reasoning within its text.
     #[serde(skip)]
     pub is_long: bool,
-    /// What is wanted is no reply, but an embedding of each turn.
+    /// The request asks for an embedding of each turn instead of a reply.
     #[serde(skip)]
     pub wants_embeddings: bool,
 }
@@ -290,7 +292,7 @@ pub struct Completion {
     pub spent: TokenCount,
     /// The model's exact name, if the provider gave it with a reply that was not streamed.
     pub version: Option<String>,
-    /// Requests this took, 1 or more. Those that a rate limit turned away don't count.
+    /// The number of requests made, at least 1. Requests rejected by a rate limit don't count.
     pub attempts: u32,
     /// From the call to the reply, waits included.
     pub elapsed: Duration,

@@ -1,9 +1,8 @@
 //! Which models a world may ask.
 //!
-//! The operator names a model for worlds that name none. A world file may name others, but it is
-//! untrusted: it may choose among the providers' own addresses, and an address of its own
-//! only where the operator lists it. Otherwise a file could make the server call any machine that it
-//! can reach, with a key.
+//! The operator names a model for worlds that name none. A world file may name others, but it is not trusted: it may
+//! use the providers' official addresses, and any other address only if the operator lists it. Otherwise a file could
+//! make the server send a request, with a key, to any machine that the server can reach.
 
 use super::embedder::ModelEmbedder;
 use super::http::ClientBuildError;
@@ -17,7 +16,7 @@ use std::sync::Arc;
 /// Wraps a model for one world, for example with a budget or a recorder.
 pub type Wrap = Arc<dyn Fn(&World, Arc<dyn Model>) -> Arc<dyn Model> + Send + Sync>;
 
-/// Tells whether a world's own life is to do without a model just now.
+/// Returns whether a world's background activity should currently run without a model.
 pub type ScriptedWorlds = Arc<dyn Fn(&Slug) -> bool + Send + Sync>;
 
 pub struct Models {
@@ -90,14 +89,14 @@ impl Models {
         Some(Arc::new(ModelEmbedder(model)))
     }
 
-    /// Sets how models write where a world does not say.
+    /// Sets the default sampling, for settings that a world leaves unset.
     #[must_use]
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
         self
     }
 
-    /// How models write in `world`, where a character does not say.
+    /// Returns the sampling in `world`, for settings that a character leaves unset.
     pub fn sampling(&self, world: &World) -> Sampling {
         world.llm.sampling().or(self.sampling)
     }

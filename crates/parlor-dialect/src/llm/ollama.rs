@@ -13,9 +13,9 @@ use super::tools;
 /// The minimum context size to request, which is Ollama's default. Larger sizes are powers of two, because each
 /// change of size reloads the model.
 const WINDOW_TOKENS_MIN: u32 = 4_096;
-/// If this doesn't fit into memory, the model doesn't.
+/// If a context of this size doesn't fit into memory, the model itself doesn't fit.
 const SHRUNK_TOKENS_MIN: u32 = 2_048;
-/// How long a lack of memory is remembered. Another program may have held it.
+/// How long a lack of memory is remembered. It may be temporary, because another program may have held the memory.
 const SHRUNK_FOR: TimeDelta = TimeDelta::hours(1);
 
 /// The size of the context (`num_ctx`) that all requests to one model share.
@@ -24,13 +24,13 @@ pub(super) struct ContextWindow {
     asked: u32,
     /// The size of the last request that was answered.
     worked: Option<u32>,
-    /// The size that there is memory for, and until when that is believed.
+    /// The largest size that fits into memory, and when that knowledge expires.
     shrunk: Option<(u32, DateTime<Utc>)>,
 }
 
 impl ContextWindow {
-    /// The size for a request that needs `needed` tokens: the model's `own`, if it has one. Otherwise it grows as
-    /// needed, and doesn't shrink while there is memory, because that would reload the model.
+    /// Chooses the size for a request that needs `needed` tokens. This is the model's `own` size, if it has one.
+    /// Otherwise the size grows as needed, and shrinks only for lack of memory, because any change reloads the model.
     pub(super) fn choose(&mut self, needed: usize, own: Option<u32>, now: DateTime<Utc>) -> u32 {
         let needed = u32::try_from(needed)
             .ok()
@@ -54,7 +54,8 @@ impl ContextWindow {
         self.worked = window;
     }
 
-    /// Records that there was no memory for `refused` tokens. Returns the next size, if a smaller one is of use.
+    /// Records that there was not enough memory for `refused` tokens. Returns the next size to try, if a smaller one
+    /// could help.
     pub(super) fn shrink(&mut self, refused: u32, now: DateTime<Utc>) -> Option<u32> {
         let worked = self.worked.filter(|worked| *worked < refused);
         let smaller = worked.unwrap_or(refused / 2);
@@ -63,6 +64,7 @@ impl ContextWindow {
             *self = Self::default();
             return None;
         }
+
         let smaller = smaller.min(self.ceiling(now).unwrap_or(smaller));
         self.shrunk = Some((smaller, now + SHRUNK_FOR));
         Some(smaller)
@@ -89,6 +91,7 @@ pub(super) fn body(
     if has(RequestSetting::Stop) {
         options["stop"] = json!(request.stop);
     }
+
     let system = (!request.system.is_empty())
         .then(|| json!({ "role": "system", "content": request.system }));
     let turns = request.alternating().into_iter();
@@ -96,6 +99,7 @@ pub(super) fn body(
         true => vec![json!({ "role": turn.role, "content": turn.text })],
         false => tools::raw_messages(&turn, Provider::Ollama),
     });
+
     let mut body = json!({
         "model": model,
         "stream": has(RequestSetting::Stream),
@@ -158,7 +162,7 @@ pub(super) struct ChunkSplitter {
     bytes: Vec<u8>,
     /// Where the next line begins.
     start: usize,
-    /// How far its end has been looked for.
+    /// How far the search for the end of that line has advanced.
     searched: usize,
 }
 
@@ -183,6 +187,7 @@ impl ChunkSplitter {
             if found.is_none() && !is_end {
                 return None;
             }
+
             let line = self.bytes[self.start..self.searched].trim_ascii();
             self.start = self.searched;
             if !line.is_empty() {
@@ -207,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_has_the_same_lines_however_it_is_cut() {
+    fn a_response_yields_the_same_lines_however_it_is_chunked() {
         let answer = b"{\"message\":{\"content\":\"Yes\"}}\n\n{\"message\":{\"content\":\".\"},\"done\":true}";
         for size in 1..answer.len() {
             let mut lines = ChunkSplitter::default();

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::breaker::BreakerOptions;
 use super::spec::NamedModel;
 
-/// A local server stops writing one reply while it reads the prompt of another.
+/// A local server pauses one reply while it reads the prompt of another, so it may be silent for this long.
 const LOCAL_IDLE_MAX: Duration = Duration::from_secs(120);
 
 /// A client's timeouts, retries and size limits.
@@ -13,7 +13,8 @@ const LOCAL_IDLE_MAX: Duration = Duration::from_secs(120);
 pub struct ClientOptions {
     /// Timeout for one attempt, to the first piece of its reply.
     pub timeout: Duration,
-    /// Takes its place at a local server, which is waited for once: asked again, it would start from the beginning.
+    /// Replaces `timeout` for a local server. A timed-out request is not retried there, because the server would start
+    /// again from the beginning.
     pub local_timeout: Option<Duration>,
     /// Timeout for one call: all attempts and the waits between them, but not the wait for a slot. A reply that keeps
     /// arriving may outlast it.
@@ -25,7 +26,8 @@ pub struct ClientOptions {
     pub attempts_max: u32,
     /// Maximum concurrent calls to one endpoint. Further calls wait their turn.
     pub concurrency_max: usize,
-    /// A local server may have fewer slots than that: calls that nobody waits for get only those that it has shown.
+    /// A local server may have fewer slots than `concurrency_max`. If this is set, background calls use only as many
+    /// slots as the server has been seen to have.
     pub measures_local_slots: bool,
     /// Maximum size of a reply in bytes, including the model's reasoning, unless its limit of tokens allows more.
     pub reply_bytes_max: usize,
@@ -36,7 +38,7 @@ pub struct ClientOptions {
     /// The longest `Retry-After` that a call waits for. A longer one fails the call, and the error carries the
     /// delay.
     pub retry_after_max: Duration,
-    /// When to leave a failing provider alone.
+    /// When to stop calling a failing provider.
     pub breaker: BreakerOptions,
 }
 

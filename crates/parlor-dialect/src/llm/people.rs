@@ -1,9 +1,9 @@
 //! What calls cost, and what each person may spend.
 //!
-//! Before a call, the most that it can cost is reserved in the store; afterwards its real cost is written and the
-//! reservation ends. A call may begin while usage and reservations together are under the budget, so calls at once, in
-//! any number of processes, get no further than calls in a row: only the last one can exceed it, and its
-//! reply is held to what is left.
+//! Before a call, its maximum cost is reserved in the store. Afterwards its actual cost is written and the reservation
+//! is released. A call may begin as long as usage and reservations together are under the budget. So concurrent calls,
+//! in any number of processes, can spend no more than sequential ones: only the last call can exceed the budget, and
+//! its reply is limited to what is left.
 
 use super::model::{ModelError, ModelFault};
 use chrono::{NaiveDate, TimeDelta};
@@ -20,15 +20,15 @@ use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
-/// How long a reservation outlasts its process, and how often a call under way renews it.
+/// How long a reservation outlives its process. A call in progress renews it at intervals of [`RENEW_EVERY`].
 const RESERVED_FOR: TimeDelta = TimeDelta::seconds(20);
 const RENEW_EVERY: Duration = Duration::from_secs(5);
-/// How long a call waits for the person's other calls, which mostly cost less than they reserved, and how often it
-/// asks.
+/// How long a call waits for the person's other calls to finish, since they usually cost less than they reserved. It
+/// checks again at intervals of [`ASK_EVERY`].
 const WAIT_MAX: Duration = Duration::from_secs(5);
 const ASK_EVERY: Duration = Duration::from_millis(200);
-/// The day's last reply may have this many tokens even if fewer are left: its prompt is paid for, and a shorter one
-/// would be of no use.
+/// The day's last reply may have this many tokens even if fewer are left, because its prompt is paid for anyway and a
+/// shorter reply would be useless.
 const REPLY_TOKENS_MIN: u32 = 200;
 
 /// The operator's prices and spending limits.
@@ -61,6 +61,7 @@ impl SpendingRules {
         let by_cost = (self.limits.cost_micros_max.zip(price)).map(|(max, price)| {
             (max.saturating_sub(before.cost_micros) as f64 / price.written) as u64
         });
+
         let left = by_tokens.into_iter().chain(by_cost).min();
         let left = left.and_then(|left| u32::try_from(left).ok());
         left.unwrap_or(u32::MAX).max(REPLY_TOKENS_MIN)
@@ -88,7 +89,7 @@ pub(super) struct PersonCall {
     ledger: Arc<PersonLedger>,
     account: Uuid,
     day: NaiveDate,
-    /// `None` where people have no budget.
+    /// `None` if no per-person budget is configured.
     reservation: Option<Uuid>,
     /// What was spent or reserved when it was admitted.
     pub(super) taken: Spending,
@@ -127,7 +128,8 @@ impl PersonLedger {
         if self.rules.limits == PersonLimits::default() {
             return Ok(call);
         }
-        // In a task of its own, so that a caller who gives up meanwhile leaves no reservation behind.
+
+        // Reserve in a separate task, so that a caller that is cancelled in the meantime leaves no reservation behind.
         let reserving = tokio::spawn(async move { call.reserve(amount).await.map(|()| call) });
         let reserved = reserving.await;
         reserved.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?
@@ -161,6 +163,7 @@ impl PersonCall {
                 ReserveResult::Spent => break "is spent for today (UTC)",
             }
         };
+
         let why = format!(
             "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
         );
@@ -220,7 +223,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reply_is_held_to_the_tighter_of_the_two_budgets() {
+    fn a_reply_is_limited_by_the_tighter_of_the_two_budgets() {
         let price = TokenPrice {
             read: 1.0,
             written: 4.0,

@@ -68,7 +68,7 @@ impl Clients {
         Ok(async move { listing::names(&transport, now).await })
     }
 
-    /// A new client with a breaker of its own, so that its failures silence no other model at its endpoint.
+    /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.
     pub(super) fn apart(&self, named: &NamedModel) -> Result<Arc<dyn Model>, ClientBuildError> {
         let mut gate = Gate::new(named, &self.setup.options, Arc::clone(&self.setup.clock));
         gate.queue = self.cache.lock().gate(named, &self.setup).queue.clone();
@@ -85,6 +85,7 @@ impl Clients {
         if cache.clients.len() >= MODELS_MAX {
             return Err(ClientBuildError::TooMany(MODELS_MAX));
         }
+
         let gate = cache.gate(named, &self.setup);
         let client = Client::new(named, &gate, &self.setup)?;
         let client: Arc<dyn Model> = if ModelWithSuccessor::is_for(named) {

@@ -1,26 +1,27 @@
-//! How long a prompt may be, as the provider's refusals have taught. Prompts are measured by
+//! Learns from a provider's refusals how long a prompt may be. Prompts are measured by
 //! [`estimate`](super::tokens::estimate).
 //!
-//! Every lesson expires, because a server may be restarted with more room, and a refusal costs nothing but a moment.
+//! Everything learned here expires, because a server may be restarted with a larger context, and another refusal costs
+//! only a moment.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_model::world::Llm;
 
 const STATED_FOR: TimeDelta = TimeDelta::hours(1);
 const GUESSED_FOR: TimeDelta = TimeDelta::minutes(10);
-/// Long enough for the call that was refused to ask again.
+/// This is long enough for the refused call to be retried.
 const PASSING_FOR: TimeDelta = TimeDelta::seconds(4);
 /// A shorter prompt is not refused for its length, whatever the provider says.
 const PROMPT_TOKENS_MIN: u32 = 256;
 /// Up to this much room for the reply is not suspected of making a request too long.
 const REPLY_TOKENS_USUAL: u32 = 2_048;
-/// Where room is short, the reply gets 1/n of the context.
+/// If the context is tight, the reply gets 1/n of it.
 pub(super) const REPLY_SHARE: u32 = 4;
 
 /// The numbers in a refusal, in the provider's tokens.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct StatedSize {
-    /// Taken to hold prompt and reply.
+    /// The context size, which is assumed to cover both prompt and reply.
     pub(super) context: u32,
     /// The size of the refused request.
     pub(super) requested: Option<u32>,
@@ -40,7 +41,7 @@ pub(super) struct RefusedRequest {
     pub(super) prompt: usize,
     pub(super) last_turn: usize,
     pub(super) reply_wanted: u32,
-    /// With the extra room for reasoning.
+    /// The reply limit that was sent, including any extra room for reasoning.
     pub(super) reply_sent: u32,
 }
 
@@ -56,10 +57,11 @@ struct SizeLesson {
 pub(super) struct AcceptedSize {
     /// The largest prompt that was answered.
     worked: u32,
-    /// The context that replies are fitted to, named by the provider or guessed, and until when that is believed.
+    /// The context size that replies are fitted to, whether stated by the provider or guessed, and when it expires.
     stated: Option<(u32, DateTime<Utc>)>,
     lasting: Option<SizeLesson>,
-    /// Taught by a prompt that was mostly one message, which says little about other people's.
+    /// A short-lived limit, learned from a prompt that was mostly one message. Such a prompt says little about other
+    /// people's.
     passing: Option<SizeLesson>,
 }
 
@@ -68,7 +70,7 @@ impl AcceptedSize {
         self.worked = self.worked.max(bounded(prompt));
     }
 
-    /// Learns from a refusal. Returns true if the same prompt will do, because its reply now gets less room.
+    /// Learns from a refusal. Returns true if the same prompt can be sent again, because its reply now gets less room.
     pub(super) fn refused(
         &mut self,
         request: &RefusedRequest,
@@ -78,12 +80,14 @@ impl AcceptedSize {
         let prompt = bounded(request.prompt);
         let mut reply = request.reply_wanted;
         let mut by_numbers = None;
+
         if let Some(stated) = stated {
             let room = prompt_room(stated.context, reply);
             reply = stated.context - room;
             self.stated = Some((stated.context, now + STATED_FOR));
-            // The chat template takes some too.
+            // Leave a margin for the tokens that the chat template adds.
             lower(&mut self.lasting, percent(room, 95), reply, now, STATED_FOR);
+
             let fitting = percent(room.min(in_our_measure(room, request, stated)), 95);
             let less_reply = reply_room(stated.context, request.prompt, request.reply_sent);
             if prompt <= fitting && less_reply < request.reply_sent {
@@ -91,15 +95,18 @@ impl AcceptedSize {
             }
             by_numbers = Some(fitting).filter(|fitting| *fitting < prompt);
         }
+
         if stated.is_none() && request.reply_sent > prompt.max(REPLY_TOKENS_USUAL) {
-            // Most of the request was room for the reply, which must not cost anybody their prompt.
+            // Most of the request was room for the reply, so reduce that instead of shortening the prompt.
             let context = prompt.midpoint(request.reply_sent);
             self.stated = Some((context, now + GUESSED_FOR));
             return true;
         }
+
         if prompt <= PROMPT_TOKENS_MIN {
             return false;
         }
+
         let next = by_numbers.unwrap_or_else(|| self.guess(prompt));
         let next = next.max(PROMPT_TOKENS_MIN);
         if request.last_turn > request.prompt / 2 {
@@ -111,7 +118,7 @@ impl AcceptedSize {
         false
     }
 
-    /// A good step below `refused`, and as near as that allows to what has worked.
+    /// Guesses a size well below `refused`, and as close as possible to the largest size that has worked.
     fn guess(&self, refused: u32) -> u32 {
         self.worked.clamp(refused / 2, percent(refused, 85))
     }
@@ -131,7 +138,8 @@ impl AcceptedSize {
         (now < until).then_some(tokens)
     }
 
-    /// The context, if it was `known` to be of this size before any refusal. A refusal never makes prompts longer.
+    /// Returns the context size, given the size that was `known` before any refusal. A refusal never makes prompts
+    /// longer.
     pub(super) fn context_tokens(&self, known: Option<u32>, now: DateTime<Utc>) -> Option<u32> {
         let Some(lesson) = self.lesson(now) else {
             return known;
@@ -159,7 +167,7 @@ pub(super) fn reply_room(context: u32, prompt: usize, wanted: u32) -> u32 {
     percent(left, 75).max(context / REPLY_SHARE).min(wanted)
 }
 
-/// Converts the provider's `tokens` by how it has counted this request.
+/// Converts the provider's `tokens` to Parlor's estimate, using the ratio between the two counts for this request.
 fn in_our_measure(tokens: u32, request: &RefusedRequest, stated: StatedSize) -> u32 {
     let counted = stated
         .requested
@@ -225,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn without_numbers_it_goes_back_to_what_worked_for_a_while() {
+    fn a_refusal_without_numbers_temporarily_limits_prompts_to_a_size_that_worked() {
         let mut size = AcceptedSize::default();
         size.accepted(6_000);
         size.refused(&chat(8_000), None, NOW);
@@ -236,7 +244,7 @@ mod tests {
     }
 
     #[test]
-    fn one_long_message_costs_others_their_context_for_a_moment_at_most() {
+    fn one_long_message_limits_other_prompts_only_briefly() {
         let mut size = AcceptedSize::default();
         let line = RefusedRequest {
             last_turn: 2_900,

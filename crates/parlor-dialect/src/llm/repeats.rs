@@ -9,7 +9,8 @@ const DISTINCTIVE_WORDS_MIN: usize = 3;
 /// In a chat with a person, only this many recent lines are checked for repeats.
 const CHAT_LINES_MAX: usize = 30;
 
-/// A longer answer to a person, or one with code, is worth having again, and differs by signs that [`key`] drops.
+/// An answer to a person is not checked if it is longer than this or contains code. Such an answer may be worth
+/// repeating, and may differ only in punctuation that [`key`] drops.
 const CHAT_LINE_BYTES_MAX: usize = 1_000;
 
 /// The lines that a new one must not repeat.
@@ -28,6 +29,7 @@ impl SaidBefore {
         let heard = prompt.heard().map(|line| line.from.as_str());
         let is_among_characters = partners.all(|name| speakers.is_cast(name))
             && heard.is_none_or(|name| speakers.is_cast(name));
+
         let own = prompt.speaker.name.as_str();
         let looked_at = prompt.chat.as_ref().map_or(usize::MAX, |_| CHAT_LINES_MAX);
         let lines = prompt.memory.iter().rev().take(looked_at);
@@ -63,7 +65,7 @@ impl SaidBefore {
 
 /// Follows a line as it grows.
 pub(super) struct RepeatWatch<'b> {
-    /// What remains of each earlier line that has begun as this one does.
+    /// The remainder of each earlier line that begins the same way as this one.
     rests: Vec<&'b str>,
     words: KeyWriter,
 }
@@ -122,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_comes_again_whatever_its_marks_and_a_short_one_may_once() {
+    fn repeats_ignore_punctuation_and_a_short_line_may_repeat_once() {
         let said = |lines: &[&str]| SaidBefore {
             lines: lines.iter().map(|line| key(line)).collect(),
             is_among_characters: true,

@@ -6,7 +6,7 @@ mod refusals;
 
 use super::model::{ModelHabits, ModelRequest, ThinksAloud};
 use parlor_model::Sampling;
-use refusals::RefusalsByWishes;
+use refusals::RefusalsByProfile;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
@@ -153,7 +153,7 @@ pub(super) fn sampling_settings(
 /// What has been learned about one model. An unknown model gets the fewest settings.
 #[derive(Debug, Default)]
 pub(super) struct AcceptedSettings {
-    refused: RefusalsByWishes,
+    refused: RefusalsByProfile,
     /// The model reasons at length by default.
     thinks: bool,
     /// Its reasoning has used up a reply's whole token limit.
@@ -161,13 +161,13 @@ pub(super) struct AcceptedSettings {
     /// Settings that were added in response to a reply, and that no successful request has used yet.
     unproven: BTreeSet<RequestSetting>,
     pub(super) has_no_system_role: bool,
-    /// How many replies are asked for whole, because a stream could not be read.
+    /// How many more replies are requested without streaming, because a stream could not be read.
     whole_left: u32,
     /// How many streams in a row could not be read.
     unread_streams: u32,
     /// The strongest evidence of reasoning in its replies so far.
     thoughts: Thoughts,
-    /// Replies since the last whose reasoning had only an end marker.
+    /// The number of replies since the last one whose reasoning had only an end marker.
     replies: u32,
 }
 
@@ -183,6 +183,7 @@ impl AcceptedSettings {
         let provider = model.provider();
         let refused = self.refused.of(request);
         let is_free = |setting: &S| !refused.settings.contains(setting);
+
         let names_effort = match provider {
             Provider::OpenAi => self.thinks || request.reasoning_effort.is_some(),
             // Ollama's models think for minutes unless told not to, and all of them accept the setting.
@@ -196,6 +197,7 @@ impl AcceptedSettings {
             Provider::OpenAi => [S::MaxTokens, S::MaxCompletionTokens],
             _ => [S::MaxTokens; 2],
         };
+
         let wanted = [
             (S::Room, self.needs_room && !request.has_firm_limit),
             (S::Effort, names_effort && !refused.is_reasoning_refused),
@@ -207,6 +209,7 @@ impl AcceptedSettings {
             (S::StreamUsage, streamed && provider == Provider::OpenAi),
             (S::Stream, streamed),
         ];
+
         let wanted = wanted.into_iter().filter(|(_, wanted)| *wanted);
         let sampling = sampling_settings(&request.sampling).map(|(s, _)| s);
         let wanted = wanted.map(|(s, _)| s).chain(sampling);
@@ -226,15 +229,16 @@ impl AcceptedSettings {
         provider: Provider,
     ) -> Option<RequestSetting> {
         use RequestSetting::{MaxCompletionTokens, MaxTokens, NoEffort};
-        // A reply always has a limit, so that can only go by its other name.
+        // A reply always needs a token limit, so that setting can be dropped only if its other name is still usable.
         let before = self.refused.of(request).settings;
-        let can_go = |setting: &&RequestSetting| match setting {
+        let can_be_dropped = |setting: &&RequestSetting| match setting {
             MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
             MaxCompletionTokens => !before.contains(&MaxTokens),
             NoEffort => false,
             _ => true,
         };
-        let mut sent = sent.iter().filter(can_go);
+
+        let mut sent = sent.iter().filter(can_be_dropped);
         let named = sent.clone().find(|setting| setting.is_meant_by(complaint));
         let Some(&refused) = named.or_else(|| sent.find(|setting| self.unproven.contains(setting)))
         else {
@@ -242,6 +246,7 @@ impl AcceptedSettings {
             self.refused.forget(request);
             return None;
         };
+
         self.refused.entry(request).settings.insert(refused);
         Some(refused)
     }
@@ -255,8 +260,8 @@ impl AcceptedSettings {
         refused.reply_tokens_min..=refused.reply_tokens_max.unwrap_or(u32::MAX)
     }
 
-    /// Remembers the nearest limit that the provider allows, if its complaint is about the limit's value. The
-    /// complaint may be no more than a field's name; then the number is in what it `said`.
+    /// Remembers the nearest limit that the provider allows, if its complaint is about the limit's value. The complaint
+    /// may be only a field's name, in which case the number is in `said`, the provider's full message.
     pub(super) fn refuse_length(
         &mut self,
         request: &ModelRequest,
@@ -266,16 +271,18 @@ impl AcceptedSettings {
         if !RequestSetting::MaxTokens.is_meant_by(complaint) {
             return None;
         }
+
         let wanted = request.tokens_out_max;
         let complaint = format!("{complaint} {said}").replace(',', "");
         if wanted < LOWEST_LIMIT_TOKENS && complaint.contains(&LOWEST_LIMIT_TOKENS.to_string()) {
             self.refused.entry(request).reply_tokens_min = LOWEST_LIMIT_TOKENS;
             return Some(LOWEST_LIMIT_TOKENS);
         }
+
         let numbers = complaint.split(|c: char| !c.is_ascii_digit());
         let numbers = numbers.filter_map(|digits| digits.parse::<u32>().ok());
         let allowed = numbers.filter(|tokens| (REPLY_TOKENS_LEAST..wanted).contains(tokens));
-        // Gemini names the first number that is too large, which is odd.
+        // Gemini states the first number that is too large, so round an odd number down.
         let most = allowed.max()? & !1;
         self.refused.entry(request).reply_tokens_max = Some(most);
         Some(most)
@@ -344,8 +351,8 @@ impl AcceptedSettings {
             .contains(&RequestSetting::Room)
     }
 
-    /// Records that what came for a stream was none. Either the server can't stream, or it sent an error just then.
-    /// So streams are tried again, and ever more seldom.
+    /// Records that the response to a streaming request was not a stream. Either the server can't stream, or it
+    /// happened to send an error. So streaming is tried again, at growing intervals.
     pub(super) fn could_not_stream(&mut self) {
         if self.whole_left == 0 {
             self.whole_left = 8_u32.saturating_pow(self.unread_streams).saturating_mul(2);
@@ -353,8 +360,8 @@ impl AcceptedSettings {
         }
     }
 
-    /// Records any other failure. If the request was not streamed, streaming was not the cause. Replies stay whole
-    /// until one succeeds, because only so can an error that comes with a 200 be read.
+    /// Records any other failure. If the request was not streamed, streaming was not the cause. Streaming stays off
+    /// until a request succeeds, because an error that comes with a 200 can be read only without it.
     pub(super) fn failed(&mut self, sent: &[RequestSetting]) {
         if !sent.contains(&RequestSetting::Stream) {
             self.whole_left = self.whole_left.min(1);

@@ -178,7 +178,7 @@ impl NamedModel {
         self.base() == self.provider.home()
     }
 
-    /// True without TLS, which only a server on one's own machine or network does without.
+    /// True for an address without TLS. Only a server on the same machine or network is assumed to work without it.
     pub(super) fn is_local(&self) -> bool {
         self.base().starts_with("http://")
     }
@@ -352,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_without_a_path_gets_the_providers() {
+    fn an_address_without_a_path_gets_the_providers_default_path() {
         assert_eq!(named("openai:m@http://h:1").base(), "http://h:1/v1");
         assert_eq!(named("openai:m@http://h:1/").base(), "http://h:1/v1");
         assert_eq!(named("openai:m@http://h:1/x/").base(), "http://h:1/x");
@@ -363,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn what_names_no_model_is_refused_with_a_reason() {
+    fn an_invalid_spec_is_refused_with_a_reason() {
         for (text, reason) in [
             ("", "names no model"),
             ("gpt-4o", "names no model"),

@@ -1,4 +1,5 @@
-//! The default model, and its replacement once the provider retires it: programs outlive models.
+//! The default model, and its replacement once the provider retires it. An installed program may outlive its default
+//! model.
 
 use super::model::{
     Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, reborrowed,
@@ -61,6 +62,7 @@ impl ModelWithSuccessor {
         let newest = newest(&listed, retired.model()).and_then(|name| retired.renamed(name));
         let successor = newest.map(|named| self.first.sibling(&named)).transpose();
         let successor = successor.map_err(|error| error.to_string())?;
+
         match &successor {
             Some(model) => tracing::warn!(
                 model = self.first.name(),
@@ -101,6 +103,7 @@ impl Model for ModelWithSuccessor {
     ) -> Result<Completion, ModelError> {
         let current = self.current();
         let done = current.complete(request, reborrowed(&mut sink)).await;
+
         let is_gone = |error: &ModelError| error.kind == ModelFault::UnknownModel;
         if !done.as_ref().is_err_and(is_gone) || !std::ptr::eq(current, &self.first) {
             return done;
@@ -147,13 +150,13 @@ mod tests {
     }
 
     #[test]
-    fn the_default_model_is_one() {
+    fn the_default_model_is_a_valid_spec() {
         let spec: ModelSpec = DEFAULT_MODEL.parse().unwrap();
         assert_eq!(spec.named().unwrap().provider(), Provider::Gemini);
     }
 
     #[test]
-    fn the_newest_stable_flash_follows() {
+    fn the_newest_stable_flash_model_is_the_successor() {
         let of_today = [
             "gemini-2.5-flash",
             "gemini-3.5-flash-lite",

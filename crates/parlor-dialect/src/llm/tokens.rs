@@ -42,6 +42,7 @@ pub fn head(text: &str, tokens_max: usize) -> &str {
     if estimate(text) <= tokens_max {
         return text;
     }
+
     let fits = |end: usize| estimate(&text[..end]) <= tokens_max;
     let ends: Vec<usize> = text.char_indices().map(|(at, _)| at).collect();
     let cut = ends.partition_point(|end| fits(*end));
@@ -68,13 +69,13 @@ pub(super) fn offer_tokens(form: &ReplyForm) -> usize {
     tools.sum()
 }
 
-/// The same for calls.
+/// An upper estimate of the tokens of tool calls.
 pub(super) fn call_tokens<'a>(calls: impl IntoIterator<Item = &'a ToolCall>) -> usize {
     let tokens = |call: &ToolCall| TOOL_TOKENS + estimate(&call.name) + estimate(&call.arguments);
     calls.into_iter().map(tokens).sum()
 }
 
-/// The same for calls and their results.
+/// An upper estimate of the tokens of tool calls and their results.
 pub(super) fn use_tokens(uses: &[ToolUse]) -> usize {
     let tokens = |one: &ToolUse| call_tokens([&one.call]) + estimate(&one.result);
     uses.iter().map(tokens).sum()
@@ -85,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_counts_more_than_a_tokenizer_does() {
+    fn the_estimate_is_at_least_a_real_tokenizers_count() {
         // Counted with o200k, the tokenizer of the GPT-4o family.
         for (text, counted) in SAMPLES {
             let estimated = estimate(text);
@@ -144,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_head_fits_and_ends_between_words() {
+    fn a_prefix_fits_the_limit_and_ends_between_words() {
         let text = "He means well, at length, and says so.";
         for tokens in 0..20 {
             assert!(estimate(head(text, tokens)) <= tokens);

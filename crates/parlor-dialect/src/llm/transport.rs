@@ -49,7 +49,8 @@ use super::{tools, wire};
 use attempt::ModelAttempt;
 use plan::RequestPlan;
 
-/// The library would log replies. Made once, because making one visits every place in the program that logs.
+/// A subscriber that discards everything, because the library would log replies. It is created only once, because
+/// creating one visits every logging call site in the program.
 static NO_LOG: LazyLock<Dispatch> = LazyLock::new(|| Dispatch::new(NoSubscriber::default()));
 
 pub(super) struct Reply {
@@ -62,10 +63,10 @@ pub(super) struct Reply {
 }
 
 pub(super) struct AttemptError {
-    /// Its `spent` is that of this attempt.
+    /// Its `spent` covers only this attempt.
     pub(super) error: ModelError,
     pub(super) next: NextAttempt,
-    /// The failure is no reason to leave the provider alone.
+    /// The provider is working, so the failure does not count towards opening the breaker.
     pub(super) is_provider_up: bool,
 }
 
@@ -75,7 +76,7 @@ impl From<ModelError> for AttemptError {
         Self {
             is_provider_up: !matches!(error.kind, ServerError | Timeout | Unreachable),
             error,
-            next: NextAttempt::AsUsual,
+            next: NextAttempt::AfterBackoff,
         }
     }
 }
@@ -83,17 +84,17 @@ impl From<ModelError> for AttemptError {
 /// What a failed attempt means for the next one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum NextAttempt {
-    /// Depends on the kind of error.
-    AsUsual,
+    /// Retry after a backoff, if the kind of error allows a retry.
+    AfterBackoff,
     /// Retry immediately, in a form that the provider accepts. The refused request was not processed or charged.
-    Amended,
+    WithAmendedRequest,
     /// Retry immediately, with more tokens or less reasoning.
-    AtOnce,
+    Immediately,
     /// Don't retry: it would fail again and cost as much.
     Never,
 }
 
-/// All that replies and refusals have taught about a model.
+/// Everything that has been learned about a model from its replies and refusals.
 #[derive(Default)]
 struct Learned {
     settings: AcceptedSettings,
@@ -156,6 +157,7 @@ impl Transport {
         if request.wants_embeddings {
             return Ok(self.embed(request, left, now).await?);
         }
+
         let started = Instant::now();
         let mut plan = self.plan(request, sink.is_some(), now);
         if self.model.provider() == Provider::Ollama
@@ -163,6 +165,7 @@ impl Transport {
         {
             return Err(self.learn_from_failure(&plan, failure, now));
         }
+
         let errors = ErrorContext {
             request: Some(request),
             ..self.errors(now)
@@ -178,12 +181,14 @@ impl Transport {
             ended = guarded => Some(ended),
             () = slot.outlasts(time_max) => None,
         };
+
         let outcome = match ended {
             Some(Ok(outcome)) => outcome,
             Some(Err(_)) => Err(attempt.failure(ModelFault::Garbage, UNREADABLE)),
             None => Err(attempt.fell_silent()),
         };
         let tokens = attempt.incoming.tokens(plan.prompt_tokens);
+
         match outcome {
             Ok(is_cut) => {
                 slot.begin();
@@ -199,14 +204,16 @@ impl Transport {
                 Ok(reply)
             }
             Err(mut failure) => {
-                // The context filled up while the model wrote. Asking again with less would say the beginning twice.
+                // The context filled up while the model was writing. Retrying with a shorter prompt would repeat the
+                // beginning of the reply.
                 if failure.error.kind == ModelFault::TooLong && !attempt.incoming.text.is_empty() {
                     failure.error.kind = ModelFault::ServerError;
                 }
+
                 let prompt = TokenCount::new(plan.prompt_tokens as u64, 0);
                 let presumed = failure.is_processed.then_some(prompt);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();
-                let failure = tools::as_meant(failure, request);
+                let failure = tools::reclassify(failure, request);
                 Err(self.learn_from_failure(&plan, failure, now))
             }
         }
@@ -224,16 +231,19 @@ impl Transport {
             .settings
             .choose(request, &self.model, wants_stream);
         let mut plan = RequestPlan::new(request, settings);
+
         let learned = self.learned.lock();
         plan.waits_for_reasoning = learned.settings.is_known_to_reason();
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
         }
+
         let allowed = learned.settings.reply_tokens_allowed(request);
         plan.limit_reply(*allowed.end());
         if plan.reply_tokens() < *allowed.start() {
             plan.request.to_mut().tokens_out_max = *allowed.start();
         }
+
         if let Some(context) = learned.size.stated_context(now) {
             plan.limit_reply(prompt_size::reply_room(
                 context,
@@ -244,7 +254,7 @@ impl Transport {
         plan
     }
 
-    /// Fails if the prompt doesn't fit the largest window, because Ollama would drop its beginning without a word.
+    /// Fails if the prompt doesn't fit the largest window, because Ollama would silently drop its beginning.
     async fn choose_window(
         &self,
         plan: &mut RequestPlan<'_>,
@@ -256,6 +266,7 @@ impl Transport {
             .map(|size| size.tokens);
         let needed = plan.prompt_tokens + plan.reply_tokens() as usize;
         let window = self.learned.lock().window.choose(needed, own, now);
+
         if plan.prompt_tokens
             > prompt_size::prompt_room(window, plan.request.tokens_out_max) as usize
         {
@@ -264,6 +275,7 @@ impl Transport {
             let clue = Clue::TooLong(Some(StatedSize::of_context(window)));
             return Err(RequestFailure::from(error).with(clue));
         }
+
         plan.limit_reply(prompt_size::reply_room(
             window,
             plan.prompt_tokens,
@@ -282,7 +294,7 @@ impl Transport {
         }
     }
 
-    /// What the provider reports, unless its refusals say less.
+    /// Returns the context size that the provider reports, or a smaller one learned from its refusals.
     pub(super) async fn context_tokens(&self, now: DateTime<Utc>) -> Option<u32> {
         let reported = self.context.of(&self.model, &self.http).await;
         let learned = self.learned.lock();

@@ -27,6 +27,7 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
     };
     let speakers = Speakers::new("Parlor", &Arc::default(), []);
     let before = SaidBefore::default();
+
     let mut asked = 0;
     loop {
         let chars_max = limits.line_chars_max as usize;

@@ -26,6 +26,7 @@ pub(super) fn chat_options(
     let mut options = ChatOptions::default()
         .with_capture_usage(provider != Provider::OpenAi || has(RequestSetting::StreamUsage));
     let mut body = json!({});
+
     if matches!(provider, Provider::OpenAi | Provider::Anthropic) {
         body["model"] = json!(model.model());
     }
@@ -35,6 +36,7 @@ pub(super) fn chat_options(
     if has(RequestSetting::MaxCompletionTokens) {
         body["max_completion_tokens"] = json!(tokens);
     }
+
     if has(RequestSetting::Effort) {
         options = options.with_reasoning_effort(ReasoningEffort::Low);
         if let (Provider::OpenAi, Some(effort)) = (provider, &request.reasoning_effort) {
@@ -44,6 +46,7 @@ pub(super) fn chat_options(
     if has(RequestSetting::NoEffort) {
         body["reasoning_effort"] = json!("none");
     }
+
     if has(RequestSetting::Temperature) {
         options.temperature = temperature(request, provider);
     }
@@ -53,6 +56,7 @@ pub(super) fn chat_options(
     if has(RequestSetting::Stop) {
         options = options.with_stop_sequences(request.stop.clone());
     }
+
     let schema = request.schema.as_ref();
     if let Some(schema) = schema.filter(|_| has(RequestSetting::Schema)) {
         let format = JsonSpec::new(schema.name.clone(), schema.schema.clone());
@@ -65,6 +69,7 @@ pub(super) fn chat_options(
             body["generationConfig"] = generation_config(&options);
         }
     }
+
     tools::add_rounds(&mut body, request, provider);
     if has(RequestSetting::CacheMarks) {
         caches::add_marks(&mut body, request, model);
@@ -82,7 +87,7 @@ fn temperature(request: &ModelRequest, provider: Provider) -> Option<f64> {
     })
 }
 
-/// The library knows no penalties, and Anthropic has none.
+/// Adds the penalties directly, because the library does not support them. Anthropic has none.
 fn add_penalties(
     body: &mut Value,
     request: &ModelRequest,
@@ -107,7 +112,8 @@ fn add_penalties(
     }
 }
 
-/// Gemini's settings as the library writes them. It replaces the whole object with ours, so ours must hold them.
+/// Gemini's settings as the library writes them. The library replaces its whole object with this one, so this one must
+/// repeat them.
 fn generation_config(options: &ChatOptions) -> Value {
     let schema = match &options.response_format {
         Some(ChatResponseFormat::JsonSpec(spec)) => Some(&spec.schema),

@@ -1,4 +1,4 @@
-//! Asking for the answer to a client's request: a line that may come with calls of tools, or JSON.
+//! Asks for the answer to a client's request. The answer is either JSON, or a line that may come with tool calls.
 
 use super::line::SpeechReader;
 use super::{Call, LineWanted, ReplyReader, unfenced};
@@ -15,13 +15,13 @@ use serde::de::IgnoredAny;
 use std::ops::ControlFlow;
 use tokio::sync::mpsc;
 
-/// Providers accept no more.
+/// Providers accept at most this many stop sequences.
 const STOPS_MAX: usize = 4;
 const NOT_JSON_HINT: &str =
     "\nYour last reply was not JSON. Reply with the JSON and nothing else.\n";
 
 impl Call<'_> {
-    /// Asks for the answer to `client`. Nothing that it has sent is cut, apart from old lines.
+    /// Asks for the answer to `client`. Apart from old lines, nothing that the client sent is dropped from the prompt.
     pub(in crate::llm) async fn for_client(
         &self,
         client: &ClientParts,
@@ -34,6 +34,7 @@ impl Call<'_> {
             let what = format!("{} {what}", self.model.name());
             return Err(ModelError::new(ModelFault::TooLong, what));
         }
+
         let chat = wanted.prompt.chat.as_ref();
         let has_firm_limit = chat.is_some_and(|chat| chat.sampling.reply_tokens_max.is_some());
         let request = |limits: &PromptLimits| ModelRequest {
@@ -45,7 +46,8 @@ impl Call<'_> {
             reasoning_effort: client.reasoning_effort.clone(),
             ..prompt(limits)
         };
-        // Words that come instead of a required call are no answer, and must not be shown as one.
+
+        // Text that the model writes instead of a required call is not an answer, and must not be shown as one.
         let watcher = wanted.watcher.filter(|_| !client.form.must_call());
         if client.form.json.is_some() {
             let reader = JsonReplyReader::new(watcher);
@@ -74,8 +76,9 @@ impl Call<'_> {
         Ok(self.ask(request, reader).await?.value)
     }
 
-    /// The stop sequences that spare the provider work. The answer is cut at all of them in any case, so none is sent
-    /// that could end the reply before it begins: in its reasoning, or in the blank lines before it.
+    /// Returns the stop sequences to send to the provider. They only save it work, because the answer is cut at every
+    /// stop sequence anyway. So a sequence is not sent if it could end the reply before the answer begins, either in
+    /// the reasoning or in leading blank lines.
     fn stops(&self, client: &ClientParts) -> Vec<String> {
         if client.stops.is_empty() || self.model.habits().thinks_aloud == ThinksAloud::Perhaps {
             return Vec::new();
@@ -85,7 +88,7 @@ impl Call<'_> {
     }
 }
 
-/// `text` as the answer that `reply` gives, with its calls.
+/// Builds an answer from `text` and the calls and metadata of `reply`.
 fn answer(text: String, reply: &Completion) -> Utterance {
     Utterance {
         is_cut: reply.is_cut,
@@ -95,7 +98,7 @@ fn answer(text: String, reply: &Completion) -> Utterance {
     }
 }
 
-/// Lets `correct` add to the last turn of the person. The results of calls must stay at the end.
+/// Lets `correct` append to the last user turn, while the results of tool calls stay at the end of the request.
 fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelRequest)) {
     let last = request
         .turns
@@ -106,7 +109,7 @@ fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelReq
     request.turns.extend(rounds);
 }
 
-/// Reads a line as for anybody, and the calls that may follow it or stand in its place.
+/// Reads an ordinary line, together with any tool calls that follow it or replace it.
 struct CallingReader<'a> {
     line: SpeechReader<'a>,
     form: &'a ReplyForm,
@@ -133,6 +136,7 @@ impl ReplyReader for CallingReader<'_> {
         if reply.calls.is_empty() && !is_used_up {
             return line;
         }
+
         let line = line.ok().or_else(|| self.line.salvage());
         let text = line.map(|line| line.text).unwrap_or_default();
         Ok(answer(text, reply))
@@ -161,8 +165,8 @@ impl ReplySink for CallingReader<'_> {
     }
 }
 
-/// Reads JSON, which is no speech and is not cleaned. A reply that begins as JSON is streamed as it comes. Any other
-/// may have reasoning or a fence around its JSON, and is held back.
+/// Reads JSON, which is not speech and so is not cleaned. A reply that begins as JSON is streamed as it arrives. Any
+/// other reply is held back, because it may have reasoning or a code fence around its JSON.
 struct JsonReplyReader<'a> {
     watcher: Option<&'a mpsc::Sender<String>>,
     /// Whether the reply begins as JSON; `None` until it begins.
@@ -213,7 +217,8 @@ impl ReplyReader for JsonReplyReader<'_> {
         } else {
             unfenced(&without_reasoning(whole)).to_owned()
         };
-        // After a second reply the client gets the model's own words, and can see what is wrong with them.
+
+        // The second reply goes to the client even if it is invalid, so that the client can see what is wrong with it.
         let is_final = self.is_seen || reply.is_cut || self.asks_again;
         if is_final || !reply.calls.is_empty() || is_json(&text) {
             return Ok(answer(text, reply));
@@ -229,9 +234,10 @@ impl ReplySink for JsonReplyReader<'_> {
             piece = piece.trim_start();
             self.is_bare = piece.chars().next().map(|first| first == '{');
         }
+
         if let Some(watcher) = self.watcher.filter(|_| self.is_bare == Some(true)) {
             self.unsent.push_str(piece);
-            // A slow watcher gets larger pieces.
+            // A slow watcher receives larger pieces.
             if let Ok(place) = watcher.try_reserve() {
                 place.send(std::mem::take(&mut self.unsent));
                 self.is_seen = true;

@@ -1,4 +1,4 @@
-//! Asking for what a character says: cleaned and streamed as it is written, and never a repeat.
+//! Asks for a character's line, which is cleaned and streamed as it is written, and checked for repetition.
 
 use super::{Call, REPLIES_MAX, ReplyReader};
 use crate::llm::clean::{Speakers, Stream};
@@ -15,13 +15,13 @@ pub(in crate::llm) struct LineWanted<'a> {
     pub(in crate::llm) prompt: &'a Prompt,
     pub(in crate::llm) speakers: &'a Speakers,
     pub(in crate::llm) chars_max: usize,
-    /// Gets the line in pieces.
+    /// Receives the line in pieces.
     pub(in crate::llm) watcher: Option<&'a mpsc::Sender<String>>,
 }
 
 impl Call<'_> {
-    /// Asks for a line, and again if the reply has none or repeats an earlier one. A second repeat is accepted in a
-    /// talk with a person, but not between characters, who would keep looping.
+    /// Asks for a line, and asks again if the reply contains none or repeats an earlier line. A second repeat is
+    /// accepted in a conversation with a person, but not between characters, who would keep looping.
     pub(in crate::llm) async fn line(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
@@ -39,7 +39,7 @@ pub(super) struct SpeechReader<'a> {
     draft: Option<LineDraft<'a>>,
     /// What was wrong with the last reply.
     hint: Option<String>,
-    /// The last reply, if it was a repeat that a person may be told all the same.
+    /// The last reply, if it was a repeat that may still be shown to a person.
     repeat: Option<Utterance>,
 }
 
@@ -54,7 +54,7 @@ impl<'a> SpeechReader<'a> {
         }
     }
 
-    /// Where the reply that has begun goes.
+    /// Returns the sink for the reply in progress.
     pub(super) fn sink(&mut self) -> Option<&mut dyn ReplySink> {
         Some(self.draft.as_mut()?)
     }
@@ -65,7 +65,7 @@ impl ReplyReader for SpeechReader<'_> {
 
     fn correct(&self, request: &mut ModelRequest) {
         let Some(hint) = &self.hint else { return };
-        // With a person it goes at the end, so that the beginning that the provider has cached is unchanged.
+        // In a chat with a person, the hint goes at the end so that the prefix in the provider's cache stays valid.
         let is_chat = self.wanted.prompt.chat.is_some();
         match request.turns.last_mut().filter(|_| is_chat) {
             Some(last) => last.text.push_str(hint),
@@ -100,6 +100,7 @@ impl ReplyReader for SpeechReader<'_> {
             tokens: Some(reply.tokens),
             ..Utterance::new(line)
         });
+
         self.repeat = None;
         self.hint = Some(match said {
             Some(said) if self.before.has(&said.text) => {
@@ -113,13 +114,15 @@ impl ReplyReader for SpeechReader<'_> {
                 "\nYour last reply held no line of {name}. Reply with that one line and nothing else.\n"
             ),
         });
+
         Err(format!(
             "gave no new line of {} in {REPLIES_MAX} replies",
             speaker.slug
         ))
     }
 
-    /// A repeat, or the part of a failed reply that a person has seen: a session keeps it, and it can be continued.
+    /// Returns a repeated line, or the part of a failed reply that a person has already seen. A session keeps that
+    /// part, and it can be continued.
     fn salvage(&mut self) -> Option<Utterance> {
         if let Some(repeat) = self.repeat.take() {
             return Some(repeat);

@@ -1,13 +1,15 @@
-//! The one way to ask a model. A caller brings its prompt and its payer, and gets an answer that it can use.
+//! Every request to a model goes through this module. The caller supplies a prompt and a payer, and receives a usable
+//! answer.
 //!
 //! ```text
 //! prompt ──▶ fit ──▶ model ──▶ read ──▶ answer
 //!             ▲        │         │
-//!             ├────────┘         │      too long: at once, with less; rate limit: later, for a patient caller
-//!             └──────────────────┘      unusable: once more, with what was wrong
+//!             ├────────┘         │      too long: retry with a shorter prompt; rate limit: wait, if patient
+//!             └──────────────────┘      unusable: retry once, saying what was wrong
 //! ```
 //!
-//! The [`Model`] that it asks adds the rules that need no prompt: budgets, retries, cache marks, reading errors.
+//! The underlying [`Model`] handles everything that is independent of the prompt: budgets, retries, cache marks and the
+//! interpretation of errors.
 
 mod acting;
 mod client;
@@ -28,18 +30,19 @@ use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// How many replies are read before the model counts as talking nonsense.
+/// The call fails after this many unusable replies.
 const REPLIES_MAX: u32 = 2;
-/// How often a prompt is shortened. A provider that doesn't say how much it takes needs several steps.
+/// How many times a prompt may be shortened. Several steps are needed if the provider does not state its limit.
 const SHORTENINGS_MAX: u32 = 8;
-/// How often a patient caller waits out a rate limit, how long where the provider names no time, and at most.
+/// How many times a patient caller waits for a rate limit to pass.
 const WAITS_MAX: u32 = 10;
+/// The length of one wait if the provider does not specify it.
 const WAIT: Duration = Duration::from_secs(15);
 const WAIT_MAX: Duration = Duration::from_secs(120);
 /// Minimum context size in tokens, whatever the provider reports.
 const CONTEXT_TOKENS_MIN: u32 = 1_024;
 
-/// Who is asked, by which settings, and who pays.
+/// A call to a model: which model is asked, with which settings, and who pays.
 #[derive(Clone)]
 pub struct Call<'a> {
     model: &'a dyn Model,
@@ -47,13 +50,13 @@ pub struct Call<'a> {
     rank: CallRank,
     limits: PromptLimits,
     takes_reported_context: bool,
-    /// Tokens beyond the limits, where the provider reports no context.
+    /// Tokens that are allowed beyond the limits if the provider does not report its context size.
     extra_tokens: u32,
     sampling: Sampling,
     patient_until: Option<&'a CancellationToken>,
 }
 
-/// What a call gave.
+/// The result of a call.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ModelAnswer<T> {
     pub value: T,
@@ -63,26 +66,26 @@ pub struct ModelAnswer<T> {
     pub version: Option<String>,
 }
 
-/// Makes a value of a reply.
+/// Converts a reply to a value.
 trait ReplyReader: Send {
     type Value;
 
     /// Adds to the request what was wrong with the last reply, if there was one.
     fn correct(&self, request: &mut ModelRequest);
 
-    /// Where the next reply goes as it is written, if it is wanted in pieces.
+    /// Returns the sink that receives the next reply as it is written, if the reply is to be streamed.
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink>;
 
     /// The error says what the model did, as in "gave no line".
     fn read(&mut self, reply: &Completion) -> Result<Self::Value, String>;
 
-    /// What can be used although the call failed.
+    /// Returns whatever is still usable after the call has failed.
     fn salvage(&mut self) -> Option<Self::Value> {
         None
     }
 }
 
-/// How often each reason to ask again has come up.
+/// Counts the retries of a call, by reason.
 #[derive(Default)]
 struct Repetitions {
     replies: u32,
@@ -91,7 +94,7 @@ struct Repetitions {
 }
 
 impl<'a> Call<'a> {
-    /// A call that the account `payer` pays for, beside the world.
+    /// Creates a call that is charged to the account `payer` as well as to the world.
     pub fn new(model: &'a dyn Model, payer: Option<Uuid>) -> Self {
         Self {
             model,
@@ -117,15 +120,16 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// The prompt gets the context that the provider reports, where it does, instead of that of the limits.
+    /// Fits the prompt to the context size that the provider reports, if it reports one, instead of the size in the
+    /// limits.
     #[must_use]
     pub fn with_reported_context(mut self) -> Self {
         self.takes_reported_context = true;
         self
     }
 
-    /// Where the provider reports no context, the prompt gets `tokens` more than the limits give: a guess is no reason
-    /// to refuse a client.
+    /// Allows the prompt `tokens` more than the limits do if the provider does not report its context size. The limit
+    /// is then only a guess, which is no reason to refuse a client.
     #[must_use]
     pub(super) fn with_room_for(mut self, tokens: usize) -> Self {
         self.extra_tokens = u32::try_from(tokens).unwrap_or(u32::MAX);
@@ -138,20 +142,23 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// For a caller whom nobody waits for: long rate limits are waited out, unless `stop` comes first.
+    /// Waits for long rate limits to pass, unless `stop` is cancelled first. This is for callers that nobody is waiting
+    /// for.
     #[must_use]
     pub fn patient_until(mut self, stop: &'a CancellationToken) -> Self {
         self.patient_until = Some(stop);
         self
     }
 
-    /// The limits that a prompt is fitted to: the caller's, the provider's, and what its refusals have taught.
+    /// Returns the limits that a prompt must fit. They combine the caller's limits, the provider's, and those learned
+    /// from the provider's refusals.
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
         limits.context_tokens_max = limits.context_tokens_max.saturating_add(self.extra_tokens);
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }
+
         let habits = self.model.habits();
         let assumed = habits
             .assumed_context
@@ -163,6 +170,7 @@ impl<'a> Call<'a> {
             limits.context_tokens_max =
                 (reported - limits.reply_tokens_max).max(CONTEXT_TOKENS_MIN);
         }
+
         if let Some(learned) = habits.prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);
         }
@@ -195,6 +203,7 @@ impl<'a> Call<'a> {
         let mut request = self.request(&prompt, None).await;
         let mut spent = TokenCount::default();
         let mut repetitions = Repetitions::default();
+
         let mut error = loop {
             let mut corrected = request.clone();
             reader.correct(&mut corrected);
@@ -219,15 +228,17 @@ impl<'a> Call<'a> {
                 }
                 Err(error) => error,
             };
+
             spent += error.spent;
             match self
-                .after(&error, &request, &prompt, &mut repetitions)
+                .retry_request(&error, &request, &prompt, &mut repetitions)
                 .await
             {
                 Some(next) => request = next,
                 None => break error,
             }
         };
+
         error.spent = spent;
         let salvaged = reader.salvage();
         salvaged
@@ -239,8 +250,8 @@ impl<'a> Call<'a> {
             .ok_or(error)
     }
 
-    /// The request that follows one that failed, if another has a chance.
-    async fn after(
+    /// Returns the request to send after a failed one, if a retry could succeed.
+    async fn retry_request(
         &self,
         error: &ModelError,
         failed: &ModelRequest,

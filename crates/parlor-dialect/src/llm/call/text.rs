@@ -1,4 +1,4 @@
-//! Asking for a whole text: a summary, a decision, an answer in an experiment.
+//! Asks for a complete text, such as a summary, a decision or an answer in an experiment.
 
 use super::{Call, ModelAnswer, ReplyReader};
 use crate::llm::clean::without_reasoning;
@@ -12,8 +12,8 @@ use crate::llm::prompt::PromptLimits;
 const SHOWN_CHARS_MAX: usize = 2_000;
 
 impl Call<'_> {
-    /// Asks for a text, and gives it to `read` without the model's reasoning. If `read` says what is wrong with it,
-    /// the model is told so and asked once more.
+    /// Asks for a text and passes it to `read` without the model's reasoning. If `read` returns an error, the model is
+    /// told about it and asked once more.
     ///
     /// # Errors
     /// The model failed, or neither of its replies could be used.
@@ -35,7 +35,8 @@ struct TextReader<F> {
     read: F,
     /// The last reply, and what was wrong with it.
     correction: Vec<PromptTurn>,
-    /// Set for calls that share a server with people: only a stream shows that it is at work, and on how many.
+    /// Set for calls that share a server with people. Only a stream shows that the server is working, and on how many
+    /// calls at once.
     sink: Option<Unwatched>,
 }
 

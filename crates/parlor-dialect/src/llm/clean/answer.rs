@@ -1,5 +1,5 @@
-//! An answer to a person, as the model wrote it: paragraphs, lists, tables, code, indentation. Only invisible
-//! characters go, the speaker's own label, and what is not the speaker's to say.
+//! Keeps an answer to a person as the model wrote it, with its paragraphs, lists, tables, code and indentation. Only
+//! invisible characters, the speaker's own label and other speakers' turns are removed.
 
 use super::labels::Speakers;
 use super::shape::{CUT, is_hidden, is_shaped, is_word_sign};
@@ -8,11 +8,12 @@ use super::turns::{Beginning, Start};
 use parlor_model::markdown::is_block_row;
 use parlor_model::words::is_dense;
 
-/// The most bytes that wait for what follows them, to tell whether they begin somebody's turn.
+/// At most this many bytes are held back while it is unclear whether they begin somebody's turn.
 const HELD_BYTES_MAX: usize = 240;
-/// A longer word is shown before it is whole.
+/// A word longer than this is shown before it is complete.
 const WORD_BYTES_MAX: usize = 32;
 
+/// Who holds the floor, that is, whose text is currently being read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Floor {
     Speaker,
@@ -21,7 +22,8 @@ enum Floor {
     Nobody,
 }
 
-/// Takes an answer one character at a time, so it can't matter how the reply was cut. What it has kept only grows.
+/// Processes an answer one character at a time, so the result does not depend on how the reply was split into pieces.
+/// Text that has been kept is never removed.
 #[derive(Debug)]
 pub(super) struct AnswerText<'s> {
     speakers: &'s Speakers,
@@ -29,18 +31,18 @@ pub(super) struct AnswerText<'s> {
     floor: Floor,
     last_read: char,
     around: Surroundings,
-    /// The start of a row or sentence that may be somebody's turn, and whether it has a label by now.
+    /// The start of a row or sentence that may begin somebody's turn. `is_labelled` says whether it has a label yet.
     held: String,
     is_labelled: bool,
     /// White space that nothing has followed yet.
     gap: String,
     kept: String,
-    /// Where in `kept` its last row begins, and its last whole word ends.
+    /// The offsets in `kept` at which the last row begins and the last complete word ends.
     row_start: usize,
     words_end: usize,
     is_row_prose: Option<bool>,
     has_words: bool,
-    /// How many bytes were read a further time.
+    /// The number of bytes that were read more than once.
     pub(super) bytes_reread: usize,
 }
 
@@ -79,7 +81,7 @@ impl<'s> AnswerText<'s> {
         }
     }
 
-    /// The whole words so far.
+    /// Returns the complete words read so far.
     pub(super) fn showable(&self) -> &str {
         &self.kept[..if self.has_words { self.words_end } else { 0 }]
     }
@@ -88,7 +90,8 @@ impl<'s> AnswerText<'s> {
         self.floor == Floor::Nobody
     }
 
-    /// The answer, if there is one. One that `is_cut` keeps the white space at its end, where it will be continued.
+    /// Returns the answer, if there is one. With `is_cut`, trailing white space is kept, because the answer will be
+    /// continued there.
     pub(super) fn finish(&mut self, is_cut: bool) -> Option<String> {
         while !self.held.is_empty() {
             self.judge(true);
@@ -108,6 +111,7 @@ impl<'s> AnswerText<'s> {
         if self.held.is_empty() && !self.may_begin_turn(c) {
             return self.keep(c);
         }
+
         self.held.push(c);
         let is_full = self.held.len() > HELD_BYTES_MAX;
         if is_full || !self.is_labelled || c.is_whitespace() {
@@ -120,6 +124,7 @@ impl<'s> AnswerText<'s> {
         if c.is_whitespace() || !(around.begins_row() || around.follows_sentence()) {
             return false;
         }
+
         let is_free = !(around.is_code() || around.is_indented() || around.is_quoting());
         let row = &self.kept[self.row_start..];
         is_free && (around.begins_row() || *self.is_row_prose.get_or_insert_with(|| is_prose(row)))
@@ -137,6 +142,7 @@ impl<'s> AnswerText<'s> {
         self.bytes_reread += self.held.len();
         let beginning = start.judge(self.speakers);
         self.is_labelled = beginning == Beginning::Labelled;
+
         match beginning {
             Beginning::Unclear | Beginning::Labelled => {}
             Beginning::Text => self.release(),
@@ -156,7 +162,7 @@ impl<'s> AnswerText<'s> {
         }
     }
 
-    /// What was held begins no turn, but one may begin further on in it.
+    /// Releases held text that does not begin a turn. The rest is read again, because a turn may begin later in it.
     fn release(&mut self) {
         let held = std::mem::take(&mut self.held);
         let mut chars = held.chars();
@@ -171,16 +177,19 @@ impl<'s> AnswerText<'s> {
         if self.floor != Floor::Speaker {
             return;
         }
+
         if self.chars_left <= 1 {
             self.kept.push(CUT);
             self.floor = Floor::Nobody;
             return;
         }
         self.chars_left -= 1;
+
         if c.is_whitespace() {
             self.words_end = self.kept.len();
             return self.gap.push(c);
         }
+
         if !self.gap.is_empty() {
             self.close_gap();
         }
@@ -194,7 +203,7 @@ impl<'s> AnswerText<'s> {
     fn close_gap(&mut self) {
         let row = self.gap.rfind('\n').map(|at| at + 1);
         if self.kept.is_empty() && self.speakers.continued().is_none() {
-            // A single blank is how many models begin any text.
+            // A single leading space is not indentation: many models begin every text with one.
             let indent = &self.gap[row.unwrap_or(0)..];
             if indent.len() >= INDENT_MIN || indent == "\t" {
                 self.kept.push_str(indent);
@@ -210,7 +219,7 @@ impl<'s> AnswerText<'s> {
     }
 }
 
-/// `row` may end with the number of an item, whose blank has not been kept yet.
+/// `row` may end with a list item's number, and the space after that has not been kept yet.
 fn is_prose(row: &str) -> bool {
     !is_block_row(&format!("{row} "))
 }

@@ -1,5 +1,5 @@
-//! Reasoning that the chat template has opened looks like an answer until its end marker comes. This decides how long
-//! such a reply is kept from the person who waits for it.
+//! Reasoning that was opened by the chat template looks like an answer until its end marker arrives. This module
+//! decides how long such a reply is held back from the person who is waiting for it.
 
 use super::shape::prefix;
 use crate::llm::model::ThinksAloud;
@@ -25,25 +25,27 @@ const OPENINGS: [&str; 16] = [
     "好的，",
     "嗯，",
 ];
-/// How many bytes of a reply are read for hints before it is shown, by what is known of the model.
+/// How many bytes of a reply are searched for hints of reasoning before it is shown. The number depends on what is
+/// known about the model.
 const UNKNOWN_BYTES: usize = 480;
 const HARDLY_BYTES: usize = 160;
 /// For a reply that arrives slowly.
 const HURRIED_BYTES: usize = 24;
 /// For a model that does not think aloud, and only after one of [`OPENINGS`].
 const OPENING_BYTES: usize = 64;
-/// A weak hint makes that so many times longer.
+/// After a weak hint, this many times more text is searched.
 const HINTED_TIMES: usize = 4;
 
+/// How long a reply is held back because it may be reasoning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Doubt {
-    /// Only if it begins as reasoning does.
+    /// The reply is held back only if it begins the way reasoning does.
     ByOpening,
-    /// Until it has so many bytes, and longer after a weak hint.
+    /// It is held back until it has this many bytes, and longer after a weak hint.
     ByHints(usize),
-    /// Until it has so many bytes, unless it talks about its task.
+    /// It is held back until it has this many bytes, and as for `Lasting` if the model talks about its task.
     ByTask(usize),
-    /// Until a marker comes, or the reply ends.
+    /// It is held back until a marker arrives or the reply ends.
     Lasting,
     Over,
 }
@@ -58,7 +60,7 @@ impl Doubt {
         }
     }
 
-    /// What is left of it once the reply is `said`.
+    /// Returns the doubt that remains once the reply has grown to `said`.
     pub(super) fn after(self, said: &str) -> Self {
         let next = match self {
             Self::ByOpening => Self::by_opening(said.trim_start()),
@@ -75,7 +77,8 @@ impl Doubt {
         if next == self { self } else { next.after(said) }
     }
 
-    /// What is left of it if the person is not to wait any longer without a sign of reasoning.
+    /// Returns the doubt that remains when the person has waited long enough. It ends unless there is a sign of
+    /// reasoning.
     pub(super) fn hurried(self, said: &str) -> Self {
         let looks_spoken =
             || Self::by_opening(said.trim_start()) == Self::Over && !may_be_thought(said);

@@ -55,7 +55,7 @@ pub struct Speakers {
     cast: Arc<CastNames>,
     present: CastNames,
     is_with_person: bool,
-    /// Where in its code the line ends that this one continues.
+    /// The code block state at the end of the line that this one continues.
     continued: Option<CodeTracker>,
 }
 
@@ -85,7 +85,7 @@ impl Speakers {
         }
     }
 
-    /// For an answer that a person reads, which keeps its shape.
+    /// Marks the line as an answer to a person, which keeps its formatting.
     #[must_use]
     pub fn with_person(mut self) -> Self {
         self.present.add(USER);
@@ -93,7 +93,7 @@ impl Speakers {
         self
     }
 
-    /// For such an answer in role-play, which may quote anyone who is not present.
+    /// Marks the line as an answer to a person in role-play, which may quote anyone who is not present.
     #[must_use]
     pub fn in_roleplay(self) -> Self {
         Self {
@@ -102,7 +102,7 @@ impl Speakers {
         }
     }
 
-    /// For an answer that goes on where `line` stopped, and so keeps the white space that it begins with.
+    /// Marks the answer as a continuation of `line`, so that it keeps its leading white space.
     #[must_use]
     pub fn continuing(mut self, line: &str) -> Self {
         self.continued = Some(CodeTracker::after(line));
@@ -172,11 +172,12 @@ impl Speakers {
         }
     }
 
-    /// True if more characters can make a label of `begun`: `**In`, `Ines (laughi`.
+    /// True if `begun` could still become a label, such as `**In` or `Ines (laughi`.
     pub(super) fn may_begin_label(&self, begun: &str) -> bool {
         if begun.len() > LABEL_CHARS_MAX || begun.contains(is_colon) {
             return false;
         }
+
         let heading = begun.strip_prefix('#');
         let bare = heading.map_or(begun, |rest| rest.trim_start_matches(['#', ' ']));
         let small = bare.trim_start_matches(['*', '_', '[']).to_lowercase();
@@ -184,10 +185,11 @@ impl Speakers {
             || ASSISTANT.starts_with(&small)
             || self.present.has_one_beginning(&small)
             || self.cast.has_one_beginning(&small);
+
         let remarks = ['(', '（', '[', '*'];
         let name = small.split(remarks).next().unwrap_or_default();
         let name = name.trim_end_matches([' ', '_']);
-        // `**Ines** takes` is a sentence, `**Ines** (laughing)` may get its colon.
+        // `**Ines** takes` is a sentence, but `**Ines** (laughing)` may still be followed by a colon.
         let after = small[name.len()..]
             .trim_start_matches('*')
             .trim_start_matches([' ', '_']);
@@ -202,6 +204,7 @@ impl Speakers {
         {
             return Some((whose, rest.trim_start_matches([':', '：', ' '])));
         }
+
         line.char_indices()
             .take(LABEL_CHARS_MAX)
             .filter(|(_, c)| is_colon(*c))

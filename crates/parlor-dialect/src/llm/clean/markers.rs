@@ -119,6 +119,7 @@ pub(super) fn read(text: &str) -> MarkerMatch {
                 MarkerMatch::Whole(marker, at + c.len_utf8())
             });
         }
+
         if c == ' ' && open == '<' && is_thought(&text[1..at]) {
             name_end = Some(at);
         }
@@ -186,6 +187,7 @@ fn tag(name: &str) -> Option<Marker> {
     if let Some(marker) = framing(&name) {
         return Some(marker);
     }
+
     let is_special = name.starts_with('|') || name.ends_with('|');
     let words = name.split(|c: char| !c.is_ascii_alphanumeric());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
@@ -194,6 +196,7 @@ fn tag(name: &str) -> Option<Marker> {
     if !is_special && words.len() > TAG_WORDS_MAX {
         return None;
     }
+
     let thought = if has(&THOUGHTS) {
         Some(THINK)
     } else {
@@ -204,10 +207,12 @@ fn tag(name: &str) -> Option<Marker> {
         Some(thought) => return Some(Marker::Thought(thought)),
         None => {}
     }
+
     let is_turn_end = has(&TURN_ENDS) || ends && has(&["im", "turn", "text", "sentence"]);
     if is_special && is_turn_end && !has(&["start"]) {
         return Some(Marker::TurnEnd);
     }
+
     let names_answer = words.iter().all(|word| ANSWERS.contains(word)) && !words.is_empty();
     if names_answer || is_special && has(&ANSWERS) {
         return Some(if ends {
@@ -254,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn reasoning_is_known_by_the_words_of_its_signs() {
+    fn reasoning_markers_are_recognized_by_their_words() {
         for (open, close) in [
             ("<think>", "</think>"),
             ("<Thinking>", "</Thinking>"),
@@ -283,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn turns_end_with_any_of_their_signs() {
+    fn every_end_of_turn_marker_is_recognized() {
         for end in [
             "<|im_end|>",
             "<|eot_id|>",
@@ -302,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn what_people_write_is_no_sign() {
+    fn ordinary_text_in_brackets_is_not_a_marker() {
         for words in [
             "<3>",
             "<b>",

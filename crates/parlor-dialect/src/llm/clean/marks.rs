@@ -62,6 +62,7 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
     if !line.contains(['*', '_', '[', '(', '（', '【', '［', '{']) {
         return line.to_owned();
     }
+
     let mut spoken = String::with_capacity(line.len());
     let mut rest = line;
     while let Some(c) = rest.chars().next() {
@@ -84,6 +85,7 @@ pub(super) fn without_directions(line: &str, is_narration: &dyn Fn(&str) -> bool
             }
         }
     }
+
     let spoken = spoken.trim().trim_matches('*').trim().to_owned();
     if has_words(&spoken) {
         return spoken;
@@ -133,6 +135,7 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     if matches!(open, '[' | '【' | '［') {
         return true;
     }
+
     let at_start = before.trim_end().is_empty();
     let at_end = !has_words(after);
     let goes_on = after.trim_start().starts_with(char::is_lowercase);
@@ -140,6 +143,7 @@ fn is_direction(open: char, inner: &str, before: &str, after: &str) -> bool {
     if is_action(inner) {
         return between || at_end;
     }
+
     let is_emphasis = matches!(open, '*' | '_');
     let is_sentence = inner.starts_with(char::is_uppercase) && inner.ends_with(ends_sentence);
     if is_emphasis && (is_sentence || goes_on) {

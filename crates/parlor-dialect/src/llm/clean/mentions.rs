@@ -1,11 +1,11 @@
-//! Tells a marker that a model uses from one that it only writes about: in code, in a quotation, as a word of a
-//! sentence, or as a tag of HTML or XML.
+//! Distinguishes a marker that a model uses from one that it only mentions: in code, in a quotation, as a word in a
+//! sentence, or as an HTML or XML tag.
 
 use super::markers::Marker;
 use super::surroundings::Surroundings;
 use parlor_model::markdown::CodeTracker;
 
-/// How many characters after a marker show whether its sentence goes on.
+/// The number of characters after a marker that are needed to tell whether the sentence continues.
 const AFTER_CHARS: usize = 2;
 
 /// A marker as it was written, and what has arrived after it.
@@ -18,7 +18,7 @@ pub(super) struct Found<'t> {
 }
 
 impl Found<'_> {
-    /// `None` until enough has arrived.
+    /// Returns the characters after the marker, or `None` until enough of them have arrived.
     fn next(&self) -> Option<[Option<char>; AFTER_CHARS]> {
         let mut after = self.after.chars();
         let next = [after.next(), after.next()];
@@ -34,17 +34,17 @@ impl Found<'_> {
         })
     }
 
-    /// True for what could be any document's tag, unlike `<|END_RESPONSE|>` and `[THINK]`.
+    /// True for a marker that could be a tag in any document, unlike `<|END_RESPONSE|>` and `[THINK]`.
     fn is_ordinary(&self) -> bool {
         self.written.starts_with('<') && !self.written.contains(['|', '｜'])
     }
 }
 
-/// Follows one section of a reply.
+/// Tracks mentioned markers within one section of a reply.
 #[derive(Debug, Default)]
 pub(super) struct Mentions {
     pub(super) around: Surroundings,
-    /// Tags that were opened as text in this row, so that their ends are text too.
+    /// The number of tags that were opened as text in this row. Their closing tags are text too.
     open_in_row: usize,
     has_any: bool,
 }
@@ -82,6 +82,7 @@ impl Mentions {
         if around.is_quoting() && !matches!(found.next()?[0], None | Some('\n' | '<')) {
             return Some(true);
         }
+
         let is_tag = found.is_ordinary();
         match found.marker {
             Marker::Answer if is_tag && !found.written.eq_ignore_ascii_case("<answer>") => {
@@ -105,7 +106,8 @@ impl Mentions {
         }
     }
 
-    /// The same within reasoning, whose code and quotations may never be closed: only signs right around it count.
+    /// Like `in_answer`, but within reasoning. Code and quotations there may never be closed, so only the characters
+    /// directly around the marker count.
     pub(super) fn in_reasoning(&self, found: &Found<'_>) -> Option<bool> {
         let is_opened = match self.around.last() {
             Some('`') => self.around.is_code(),

@@ -6,8 +6,8 @@
 //! ```
 //!
 //! # What to notice
-//! - There is one machine, [`Stream`]. Cleaning a whole reply is feeding it once.
-//! - Its work grows with the reply's length and no faster: whatever waits for later text has a bounded length.
+//! - All cleaning goes through [`Stream`]. A complete reply is cleaned by feeding it as one piece.
+//! - The work is linear in the reply's length, because any text that is held back has a bounded length.
 //! - Nothing here decides what happens. Even a line that could not be cleaned is only text.
 
 mod answer;
@@ -59,8 +59,8 @@ pub(super) fn is_all_thought(reply: &str, begins: bool) -> bool {
     !splitter.has_words() || !splitter.has_markers() && is_unclosed()
 }
 
-/// The reply without its reasoning, and without the white space that sets the answer apart from it. Nothing else is
-/// changed.
+/// Returns the reply without its reasoning and without the white space that separates the answer from it. Nothing else
+/// is changed.
 pub fn without_reasoning(reply: &str) -> String {
     thoughts::without(reply)
 }

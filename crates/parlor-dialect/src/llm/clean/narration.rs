@@ -51,6 +51,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
     if !parts.iter().any(is_marked) {
         return None;
     }
+
     let mut spoken = String::new();
     let mut has_ended = false;
     for (at, part) in parts.iter().enumerate() {
@@ -81,6 +82,7 @@ pub(super) fn quoted_speech(line: &str, speakers: &Speakers) -> Option<String> {
             }
         }
     }
+
     let spoken = spoken.trim_end_matches([',', '，', ' ']);
     has_words(spoken).then(|| spoken.to_owned())
 }

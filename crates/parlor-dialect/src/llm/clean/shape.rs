@@ -101,11 +101,13 @@ pub(super) fn limited(line: &str, chars_max: usize) -> String {
     {
         return sentences.to_owned();
     }
+
     let mut chars = 0;
     let fits = line.grapheme_indices(true).find_map(|(at, grapheme)| {
         chars += grapheme.chars().count();
         (chars + 1 > chars_max).then_some(at)
     });
+
     let head = &line[..fits.unwrap_or(0)];
     let head = match head.rfind(' ') {
         Some(space) if space > head.len() / 2 && !line[head.len()..].starts_with(' ') => {
@@ -113,6 +115,7 @@ pub(super) fn limited(line: &str, chars_max: usize) -> String {
         }
         _ => head,
     };
+
     let head = head.trim_end_matches(|c: char| c.is_whitespace() || c.is_ascii_punctuation());
     if head.is_empty() {
         return String::new();
@@ -127,11 +130,13 @@ pub(super) fn broken_off(line: &str, chars_max: usize) -> String {
     if bare.ends_with(ends_sentence) {
         return line.to_owned();
     }
+
     if let Some(sentences) = whole_sentences(line, "")
         && sentences.len() >= line.len() / 2
     {
         return sentences.to_owned();
     }
+
     // The last word may be incomplete.
     let words = line.rfind(' ').map_or(line, |blank| &line[..blank]);
     let words = words.trim_end();

@@ -1,7 +1,7 @@
 //! One line of speech, as characters say to each other: without labels, narration, stage directions and Markdown.
 //!
-//! Whether words are speech or narration can depend on the end of the line, so a growing line is cleaned from its
-//! start. That is done only when it has grown by a share of its length, which keeps the work linear.
+//! Whether words are speech or narration can depend on the end of the line, so a growing line is cleaned again from its
+//! start. That happens only when it has grown by a fraction of its length, which keeps the work linear.
 
 use super::doubt::may_be_thought;
 use super::labels::{self, Speakers};
@@ -26,20 +26,20 @@ const AROUND_NAME_CHARS: usize = 12;
 const OPENERS: [char; 8] = ['*', '_', '[', '(', '（', '【', '<', '`'];
 /// Trial continuations of a reply: more of a sentence, and more quoted speech. If neither would end up in the line,
 /// nothing will.
-const MORE: [&str; 2] = [" x", " \"X.\""];
+const TRIAL_CONTINUATIONS: [&str; 2] = [" x", " \"X.\""];
 /// Cleaning can only end a line within the length limit if it contains one of these characters.
-const ENDERS: [char; 6] = [':', '：', ']', '<', '>', '\n'];
+const LINE_ENDING_CHARS: [char; 6] = [':', '：', ']', '<', '>', '\n'];
 
 #[derive(Debug)]
 pub(super) struct SpokenLine<'s> {
     speakers: &'s Speakers,
     chars_max: usize,
     /// How many bytes the answer had when it was last cleaned.
-    looked_at: usize,
+    cleaned_bytes: usize,
     showable: String,
     /// The line, once nothing can be added to it.
     whole: Option<String>,
-    /// How many bytes were read a further time.
+    /// The number of bytes that were read more than once.
     pub(super) bytes_reread: usize,
 }
 
@@ -48,31 +48,33 @@ impl<'s> SpokenLine<'s> {
         Self {
             speakers,
             chars_max,
-            looked_at: 0,
+            cleaned_bytes: 0,
             showable: String::new(),
             whole: None,
             bytes_reread: 0,
         }
     }
 
-    /// Catches up with the answer so far. Unless it `is_sure` to be one, it may still turn out to be reasoning.
+    /// Catches up with the answer so far. Unless `is_sure` is set, the text may still turn out to be reasoning.
     pub(super) fn follow(&mut self, said: &str, is_sure: bool) {
         let bytes_max = self.chars_max.saturating_mul(CHAR_BYTES_MAX);
         let said = shape::prefix(said, bytes_max.saturating_add(CLEANED_AWAY_BYTES_MAX));
-        if said.len() <= self.looked_at + self.looked_at / GROWTH_SHARE {
+        if said.len() <= self.cleaned_bytes + self.cleaned_bytes / GROWTH_SHARE {
             return;
         }
-        self.looked_at = said.len();
+
+        self.cleaned_bytes = said.len();
         self.bytes_reread += said.len();
         if !is_sure && may_be_thought(said) {
             return;
         }
+
         // People rarely say their own name.
         let is_speech = |line: &String| is_sure || !self.speakers.are_named_in(line);
-        let settled = self.settled(said);
-        let is_cut = |line: &str| line.ends_with('…') && settled.chars().count() > self.chars_max;
-        let line = self.clean(settled).filter(is_speech);
-        self.whole = self.ended(said).filter(is_speech);
+        let stable = self.stable_prefix(said);
+        let is_cut = |line: &str| line.ends_with('…') && stable.chars().count() > self.chars_max;
+        let line = self.clean(stable).filter(is_speech);
+        self.whole = self.final_line(said).filter(is_speech);
         if let Some(line) = line.filter(|line| !is_cut(line)) {
             self.showable = line;
         }
@@ -86,11 +88,12 @@ impl<'s> SpokenLine<'s> {
         self.whole.as_deref()
     }
 
-    /// The line in an answer, or `None` if it has no speech by this speaker. Cleaning that line changes nothing.
+    /// Extracts the line from an answer, or returns `None` if it has no speech by this speaker. Cleaning the result
+    /// again does not change it.
     pub(super) fn clean(&self, said: &str) -> Option<String> {
-        let mut line = self.once(shape::prefix(said, REPLY_BYTES_MAX));
+        let mut line = self.clean_once(shape::prefix(said, REPLY_BYTES_MAX));
         for _ in 0..PASSES_MAX {
-            let next = self.once(&thoughts::without(&line));
+            let next = self.clean_once(&thoughts::without(&line));
             if next == line {
                 return shape::has_words(&line).then_some(line);
             }
@@ -100,7 +103,7 @@ impl<'s> SpokenLine<'s> {
     }
 
     /// Runs every cleaning step once.
-    fn once(&self, text: &str) -> String {
+    fn clean_once(&self, text: &str) -> String {
         let speakers = self.speakers;
         let text = text.split(NOTE_BEGINS).next().unwrap_or_default();
         let line = labels::own_lines(&marks::without_fences(text), speakers);
@@ -114,21 +117,23 @@ impl<'s> SpokenLine<'s> {
         shape::limited(line.trim(), self.chars_max)
     }
 
-    /// The line, if no continuation can change it: it has reached the length limit, or someone else speaks.
-    fn ended(&self, said: &str) -> Option<String> {
+    /// Returns the line if no continuation can change it, because it has reached the length limit or someone else has
+    /// begun to speak.
+    fn final_line(&self, said: &str) -> Option<String> {
         let text = &said[..said.rfind(char::is_whitespace)?];
         let text = text[..undecided(text).unwrap_or(text.len())].trim_end();
-        let may_be_over = text.contains(ENDERS) || text.chars().count() > self.chars_max;
+        let may_be_over = text.contains(LINE_ENDING_CHARS) || text.chars().count() > self.chars_max;
         if !may_be_over {
             return None;
         }
+
         let line = self.clean(text)?;
         let is_longer = |more: &&str| self.clean(&format!("{text}{more}")).as_ref() != Some(&line);
-        (!MORE.iter().any(is_longer)).then_some(line)
+        (!TRIAL_CONTINUATIONS.iter().any(is_longer)).then_some(line)
     }
 
-    /// The prefix whose meaning can no longer change.
-    fn settled<'t>(&self, said: &'t str) -> &'t str {
+    /// Returns the prefix of `said` whose meaning can no longer change.
+    fn stable_prefix<'t>(&self, said: &'t str) -> &'t str {
         let held_chars = self.speakers.longest_chars() + AROUND_NAME_CHARS;
         let words = said.rfind(char::is_whitespace).unwrap_or(0);
         let text = &said[..words];
@@ -136,11 +141,13 @@ impl<'s> SpokenLine<'s> {
             .rmatch_indices(|c| shape::ends_sentence(c) || c == '\n')
             .next()
             .map_or(0, |(at, sign)| at + sign.len());
+
         // Beyond half of the limit, the line may be cut at any sentence end.
         let is_open = text[sentence..].chars().count() > held_chars
             && !text[sentence..].contains([':', '：'])
             && text.chars().count() <= self.chars_max / 2;
         let end = if is_open { words } else { sentence };
+
         // Quoted text may turn out to be the only speech in the reply.
         let text = &said[..end];
         let text = text[..narration::speech_begins(text).unwrap_or(end)].trim_end();
@@ -154,7 +161,7 @@ fn undecided(text: &str) -> Option<usize> {
     let mut last = None;
     for (at, c) in text.char_indices() {
         open = match open {
-            None if OPENERS.contains(&c) => Some((at, partner(c))),
+            None if OPENERS.contains(&c) => Some((at, closing_mark(c))),
             Some((start, close)) if c == close => {
                 last = Some((start, at + c.len_utf8()));
                 None
@@ -162,12 +169,13 @@ fn undecided(text: &str) -> Option<usize> {
             other => other,
         };
     }
+
     let at_end = last.filter(|(_, end)| *end == text.len());
     let closed = at_end.map(|(start, _)| start);
     open.map(|(start, _)| start).or(closed)
 }
 
-fn partner(open: char) -> char {
+fn closing_mark(open: char) -> char {
     match open {
         '[' => ']',
         '(' => ')',

@@ -1,4 +1,4 @@
-//! Cleans a reply as it streams in, and tells what can be shown of it.
+//! Cleans a reply as it streams in, and decides how much of it can be shown.
 
 use super::answer::AnswerText;
 use super::doubt::Doubt;
@@ -8,11 +8,11 @@ use super::thoughts::Splitter;
 use super::{Speakers, broken_off};
 use crate::llm::model::ThinksAloud;
 
-/// Without a reasoning marker, the reply of a model that may think aloud is not ended before it has this many bytes:
-/// reasoning drafts other speakers' lines too.
+/// If a model may think aloud and its reply has no reasoning marker, the reply is not ended before it has this many
+/// bytes. Reasoning often drafts other speakers' lines, which would otherwise end it.
 const DOUBT_BYTES: usize = 4 << 10;
 
-/// What becomes of the answer.
+/// The form into which the answer is cleaned.
 #[derive(Debug)]
 enum Form<'s> {
     Answer(AnswerText<'s>),
@@ -46,13 +46,13 @@ pub struct Stream<'s> {
     doubt: Doubt,
     splitter: Splitter,
     form: Form<'s>,
-    /// The splitter's count of discarded answers when the form was begun, and how many bytes the form has been given.
+    /// The splitter's count of discarded answers when `form` was created. `given` counts the bytes passed to `form`.
     discarded: usize,
     given: usize,
     fed: usize,
     shown: String,
     is_shown_discarded: bool,
-    /// The reply has ended without a text.
+    /// The reply has ended without any usable text.
     is_void: bool,
 }
 
@@ -89,6 +89,7 @@ impl<'s> Stream<'s> {
             true => Doubt::Over,
             false => self.doubt.after(said),
         };
+
         let more = match &mut self.form {
             Form::Answer(answer) => answer.showable().get(self.shown.len()..),
             Form::Line(line) => {
@@ -96,13 +97,14 @@ impl<'s> Stream<'s> {
                 line.showable().strip_prefix(&self.shown)
             }
         };
+
         let may_show = self.doubt == Doubt::Over && !self.is_shown_discarded;
         let more = more.filter(|more| may_show && !more.is_empty())?;
         self.shown.push_str(more);
         Some(more.to_owned())
     }
 
-    /// Shows the reply from the next piece on, unless something in it hints at reasoning.
+    /// Starts showing the reply with the next piece, unless something in it hints at reasoning.
     pub fn hurry(&mut self) {
         self.doubt = self.doubt.hurried(self.splitter.said());
     }
@@ -118,11 +120,13 @@ impl<'s> Stream<'s> {
         if self.splitter.is_over() {
             return self.text(false);
         }
+
         let may_be_thought = self.thinks != ThinksAloud::No || self.doubt != Doubt::Over;
         let is_doubtful = may_be_thought && !self.splitter.has_markers();
         if is_doubtful && self.splitter.said().len() < DOUBT_BYTES {
             return None;
         }
+
         match &mut self.form {
             // Reasoning can be of any length, and a person waits for what follows it.
             Form::Answer(answer) if answer.is_over() && self.doubt == Doubt::Over => {
@@ -133,8 +137,8 @@ impl<'s> Stream<'s> {
         }
     }
 
-    /// The text of the whole `reply`, of which the stream has been fed all or nothing. If the reply `is_cut`, a spoken
-    /// line gets an ending, while an answer stays as it is, so that it can be continued.
+    /// Returns the text of the complete `reply`. The stream must have been fed either all of it or none of it. With
+    /// `is_cut`, a spoken line is given an ending, while an answer is left as it is so that it can be continued.
     pub fn finish(&mut self, reply: &str, is_cut: bool) -> Option<String> {
         if self.fed != reply.len() {
             let shown = std::mem::take(&mut self.shown);
@@ -145,7 +149,7 @@ impl<'s> Stream<'s> {
         self.text(is_cut)
     }
 
-    /// What was shown, as a text that has broken off.
+    /// Returns the text shown so far, marked as broken off.
     pub(in crate::llm) fn broken_off(&self) -> String {
         match self.form {
             Form::Line(_) => broken_off(&self.shown, &self.shown, self.chars_max),
@@ -156,7 +160,7 @@ impl<'s> Stream<'s> {
         }
     }
 
-    /// How many bytes have been read, counting each as often as it was: the measure of the work.
+    /// Returns the number of bytes read, counting a byte each time it was read. This measures the work done.
     pub fn bytes_read(&self) -> usize {
         self.fed + self.given + self.splitter.bytes_reread + self.form.bytes_reread()
     }
@@ -167,7 +171,7 @@ impl<'s> Stream<'s> {
         self.pass_on();
     }
 
-    /// Gives the form what the splitter has added to the answer.
+    /// Passes any text that the splitter has added to the answer on to `form`.
     fn pass_on(&mut self) {
         if self.discarded != self.splitter.discarded {
             self.discarded = self.splitter.discarded;
@@ -175,6 +179,7 @@ impl<'s> Stream<'s> {
             self.given = 0;
             self.is_shown_discarded = !self.shown.is_empty();
         }
+
         let said = self.splitter.said();
         if let Form::Answer(answer) = &mut self.form {
             answer.feed(&said[self.given..]);
@@ -186,6 +191,7 @@ impl<'s> Stream<'s> {
         if self.is_void {
             return None;
         }
+
         self.splitter.finish();
         self.pass_on();
         let text = match &mut self.form {
@@ -195,6 +201,7 @@ impl<'s> Stream<'s> {
                 false => line,
             }),
         };
+
         self.is_void = text.is_none();
         text
     }

@@ -1,13 +1,13 @@
-//! Where in its row a text stands: in code, in a quotation, in the middle of a sentence.
+//! Tracks the position within a row of text: in code, in a quotation, or in the middle of a sentence.
 
 use super::shape::{ends_sentence, is_quote};
 use parlor_model::markdown::CodeTracker;
 use parlor_model::words::is_dense;
 
-/// A row with this many blanks before it is part of something: code, or an item of a list.
+/// A row that is indented by this many spaces belongs to code or to a list item.
 pub(in crate::llm) const INDENT_MIN: usize = 2;
 
-/// What the characters so far mean for the next one.
+/// The context that the characters so far establish for the next one.
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Surroundings {
     code: CodeTracker,
@@ -19,7 +19,7 @@ struct Row {
     indent: usize,
     is_quoting: bool,
     last: Option<char>,
-    /// The last character that is no blank.
+    /// The last character that is not white space.
     last_seen: Option<char>,
 }
 
@@ -43,6 +43,7 @@ impl Surroundings {
             '"' | '“' | '”' | '»' | '」' => row.is_quoting = false,
             _ => {}
         }
+
         row.last = Some(c);
         if !c.is_whitespace() {
             row.last_seen = Some(c);
@@ -69,13 +70,13 @@ impl Surroundings {
         self.row.last_seen.is_none()
     }
 
-    /// True where a further sentence of the row would begin.
+    /// True at a position where another sentence of the row could begin.
     pub(super) fn follows_sentence(&self) -> bool {
         let is_apart = self.row.last.is_some_and(|c| c == ' ' || !c.is_ascii());
         is_apart && self.row.last_seen.is_some_and(ends_sentence)
     }
 
-    /// True where the next word of a sentence would stand.
+    /// True at a position where the next word of a sentence could begin.
     pub(super) fn follows_word(&self) -> bool {
         let is_apart = self.row.last.is_some_and(|c| c == ' ' || is_dense(c));
         let is_open = |c: char| !(ends_sentence(c) || is_quote(c) || c == '*');

@@ -14,7 +14,7 @@ const BEGINNINGS: [&str; 3] = [
     "here are my reasoning steps:",
 ];
 const ANSWERS: [&str; 3] = [BARE_FINAL, "here is my response:", "here's my response:"];
-/// HTML's tag for struck text, whose end is also a marker.
+/// HTML's strikethrough tag. Its closing tag is also an end-of-turn marker.
 const STRUCK: &str = "<s>";
 /// The section name for reasoning without markers.
 const UNMARKED: &str = "unmarked";
@@ -59,11 +59,11 @@ enum ReplySection {
     Over,
 }
 
-/// Splits a reply one character at a time, so it can't matter how the reply was cut.
+/// Splits a reply one character at a time, so the result does not depend on how the reply was divided into pieces.
 #[derive(Debug, Default)]
 pub(super) struct Splitter {
     section: ReplySection,
-    /// What may be a marker, with the characters after it that tell whether it is meant as one.
+    /// Text that may be a marker, followed by the characters that show whether it is meant as one.
     held: String,
     mentions: Mentions,
     said: String,
@@ -76,14 +76,14 @@ pub(super) struct Splitter {
     thoughts: Thoughts,
     /// The first words have been checked against [`BEGINNINGS`].
     has_begun: bool,
-    /// How often the text so far has turned out not to be the answer.
+    /// How many times the text so far has turned out not to be the answer.
     pub(super) discarded: usize,
-    /// How many bytes were read a further time.
+    /// The number of bytes that were read more than once.
     pub(super) bytes_reread: usize,
 }
 
 impl Splitter {
-    /// For a reply that goes on where a line stopped, which may be in its code.
+    /// Creates a splitter for a reply that continues a line, which may have stopped inside code.
     pub(super) fn within(code: CodeTracker) -> Self {
         Self {
             mentions: Mentions::within(code),
@@ -105,7 +105,7 @@ impl Splitter {
     /// Ends the reply.
     pub(super) fn finish(&mut self) {
         self.resolve(true);
-        // Without an answer after them, those words began the answer itself.
+        // If no answer followed the words that seemed to open reasoning, they were the start of the answer.
         if self.section == ReplySection::Thought(UNMARKED)
             && !self.unspoken.starts_with(BARE_ANALYSIS)
         {
@@ -145,7 +145,7 @@ impl Splitter {
         self.thoughts
     }
 
-    /// Takes from what is held all that is known to be a marker or text.
+    /// Consumes the part of `held` that is now known to be a marker or text.
     fn resolve(&mut self, is_last: bool) {
         let mut held = std::mem::take(&mut self.held);
         while let Some(length) = self.take_first(&held, is_last) {
@@ -185,6 +185,7 @@ impl Splitter {
                 &held[..first.len_utf8()]
             }
         };
+
         text.chars().for_each(|c| self.word(c));
         Some(text.len())
     }
@@ -218,15 +219,17 @@ impl Splitter {
     fn say(&mut self, c: char) {
         if self.first_word.is_none() {
             if c == '\n' && self.has_markers() {
-                // These rows only set the answer apart from the reasoning.
+                // These line breaks only separate the answer from the reasoning.
                 return self.said.clear();
             }
             self.first_word = (!c.is_whitespace()).then_some(self.said.len());
         }
+
         self.said.push(c);
         if !self.has_begun {
-            self.look_at_beginning(c);
+            self.check_first_words(c);
         }
+
         let around = &self.mentions.around;
         if c == 'l' && self.said.ends_with(BARE_FINAL) && !around.is_code() && !around.is_quoting()
         {
@@ -234,8 +237,8 @@ impl Splitter {
         }
     }
 
-    /// Looks whether the first words, which end with `last`, begin reasoning or an answer that has no marker.
-    fn look_at_beginning(&mut self, last: char) {
+    /// Checks whether the first words, which end with `last`, open reasoning or an answer without a marker.
+    fn check_first_words(&mut self, last: char) {
         let Some(first_word) = self.first_word else {
             return;
         };
@@ -257,7 +260,7 @@ impl Splitter {
         }
     }
 
-    /// The text so far is not the answer.
+    /// Discards and returns the text so far, which is not the answer.
     fn discard(&mut self) -> String {
         self.discarded += usize::from(self.first_word.is_some());
         self.first_word = None;
@@ -344,6 +347,7 @@ impl Splitter {
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
         let has = |list: &[&str]| words.iter().any(|word| list.contains(word));
         let is_silent = has(&SILENT);
+
         if end == HeadEnd::Closing {
             if is_silent && !self.is_answer {
                 self.answer();

@@ -1,5 +1,5 @@
-//! Decides whether a name and a colon begin somebody's turn ("Ines: I would love some.") or an entry of a list
-//! ("Dana: 12 HP"), by what follows them and by the row above.
+//! Decides whether a name and a colon begin somebody's turn ("Ines: I would love some.") or a list entry ("Dana: 12
+//! HP"). The decision depends on the text after the colon and on the row above.
 
 use super::labels::{Speakers, Whose};
 use super::shape::{ends_sentence, is_colon, is_quote};
@@ -7,11 +7,11 @@ use parlor_model::markdown::is_block_row;
 
 /// The prefix of the note after the history. No speaker's text starts with it.
 pub(in crate::llm) const NOTE_BEGINS: &str = "[Note:";
-/// Words by which speakers mean themselves, in lower case.
+/// First-person pronouns, in lower case.
 const FIRST_PERSON: [&str; 12] = [
     "i", "me", "my", "we", "ich", "wir", "je", "yo", "ik", "eu", "я", "мы",
 ];
-/// What Parlor's note after the history says, in lower case. A model's own notes to the reader stay.
+/// Phrases from Parlor's note after the history, in lower case. A model's own notes to the reader are kept.
 const NOTE_WORDS: [&str; 6] = [
     "reply as",
     "you remember",
@@ -20,23 +20,24 @@ const NOTE_WORDS: [&str; 6] = [
     "you hold",
     "in character",
 ];
-/// The most words of a heading without marks, and of an entry's name.
+/// The maximum number of words in an unmarked heading or in an entry's name.
 const NAME_WORDS_MAX: usize = 3;
-/// The most words of a figure with a full stop ("12 HP, 3 gold."), and of a value without a figure.
+/// The maximum number of words in a numeric value that ends with a full stop ("12 HP, 3 gold.").
 const FIGURE_WORDS_MAX: usize = 4;
+/// The maximum number of words in a value without a number.
 const VALUE_WORDS_MAX: usize = 8;
-/// So much of the row above is read, in bytes.
+/// At most this many bytes of the row above are read.
 const ABOVE_BYTES_MAX: usize = 160;
 
 /// What a text turns out to begin with.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Beginning {
-    /// Perhaps a label: the next character may tell.
+    /// This may be a label. The next character may decide.
     Unclear,
-    /// A label: the next word may tell what it is for.
+    /// This is a label. The next word may decide what it introduces.
     Labelled,
     Text,
-    /// The speaker's own label, of so many bytes.
+    /// The speaker's own label, with its length in bytes.
     OwnTurn(usize),
     OthersTurn,
     /// An imitation of Parlor's note.
@@ -57,6 +58,7 @@ impl Start<'_> {
         if self.text.starts_with(NOTE_BEGINS) {
             return self.note(speakers);
         }
+
         let row = self.text.split('\n').next().unwrap_or_default();
         let Some((whose, words)) = speakers.label(row) else {
             let is_open = !self.is_whole && row.len() == self.text.len();
@@ -67,8 +69,9 @@ impl Start<'_> {
                 Beginning::Text
             };
         };
+
         let (label, rest) = self.text.split_at(row.len() - words.len());
-        // `[Dana](https://..)`, `user:secret@host`
+        // A link or a URL is not a turn: `[Dana](https://..)`, `user:secret@host`.
         let is_glued = label.ends_with([':', ']'])
             && rest.starts_with(|c: char| c.is_ascii_lowercase() || "(:/".contains(c));
         let is_turn = match self.above {
@@ -80,6 +83,7 @@ impl Start<'_> {
             None if whose == Whose::Own => Some(false),
             None => self.is_turn_within_row(rest),
         };
+
         match (is_turn, whose) {
             (None, _) => Beginning::Labelled,
             (Some(false), _) => Beginning::Text,
@@ -105,7 +109,7 @@ impl Start<'_> {
         }
     }
 
-    /// `None` until enough has arrived.
+    /// Decides whether a label at the start of a row begins a turn. Returns `None` until enough text has arrived.
     fn is_turn_of_row(&self, rest: &str, above: &str) -> Option<bool> {
         let mut rows = rest.split_inclusive('\n').filter(|row| !is_blank(row));
         let Some(value) = rows.next() else {
@@ -115,6 +119,7 @@ impl Start<'_> {
         if is_below && (is_block_row(value) || value.starts_with(['\t', ' '])) {
             return Some(false);
         }
+
         let is_complete = |row: &str| self.is_whole || row.ends_with('\n');
         let words = value.split_whitespace().count();
         let has_figure = value.contains(char::is_numeric);
@@ -125,6 +130,7 @@ impl Start<'_> {
         if sounds_spoken(value) {
             return Some(true);
         }
+
         let above = RowAbove::of(above);
         if above == RowAbove::Prose && !has_figure && words > VALUE_WORDS_MAX {
             return Some(true);
@@ -132,6 +138,7 @@ impl Start<'_> {
         if !is_complete(value) {
             return None;
         }
+
         match above {
             RowAbove::List => Some(false),
             RowAbove::Title if is_sentence(value) => Some(!has_figure),
@@ -155,6 +162,7 @@ impl Start<'_> {
         if sounds_spoken(value) {
             return Some(true);
         }
+
         let is_speech = is_sentence(value)
             && value.starts_with(char::is_uppercase)
             && !value.contains(char::is_numeric);
@@ -164,9 +172,9 @@ impl Start<'_> {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum RowAbove {
-    /// It announces a list, or is part of one.
+    /// The row introduces a list or is part of one.
     List,
-    /// A few words that are no sentence: "Status".
+    /// A few words that are not a sentence, such as "Status".
     Title,
     Prose,
 }
@@ -180,10 +188,12 @@ impl RowAbove {
         if end.len() < row.len() || row.is_empty() {
             return Self::Prose;
         }
+
         let is_marked = row.starts_with(['#', '[', '=']) || row.starts_with("**");
         if is_entry(row) || !is_sentence(row) && (is_marked || is_block_row(row)) {
             return Self::List;
         }
+
         let is_short = row.split_whitespace().count() <= NAME_WORDS_MAX;
         if is_short && !is_sentence(row) && !is_action(row) {
             Self::Title
@@ -193,7 +203,7 @@ impl RowAbove {
     }
 }
 
-/// True for what follows a label only if somebody speaks: a quotation, a question, a cry, the first person.
+/// True if the text after a label can only be speech: a quotation, a question, an exclamation or the first person.
 pub(in crate::llm) fn sounds_spoken(value: &str) -> bool {
     let value = value.trim_start_matches([' ', '*', '_']);
     let mut words = value.split(|c: char| !c.is_alphanumeric());

@@ -1,4 +1,4 @@
-//! The attempts of one call: when another is made, and how long all may take.
+//! The attempts of one call: when a failed attempt is retried, and how long all attempts may take together.
 
 use super::Client;
 use crate::llm::model::{
@@ -11,23 +11,23 @@ use parlor_telemetry::metric;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// More than a request has settings.
+/// The maximum number of retries with an adjusted request. This is more than the number of settings in a request.
 const AMENDMENTS_MAX: u32 = 24;
-/// Enough for a limit that counts by the minute.
+/// This is long enough to outlast a per-minute rate limit.
 const RATE_LIMIT_WAIT_MAX: Duration = Duration::from_secs(80);
 
 pub(super) struct ModelCall<'a> {
     client: &'a Client,
     request: &'a ModelRequest,
     started: Instant,
-    /// How long it has waited for other calls, here or at the provider.
+    /// How long the call has waited behind other calls, here or at the provider.
     queued: Duration,
-    /// Attempts that failed, apart from those that were amended.
+    /// The number of failed attempts, not counting those after which the request was amended.
     failures: u32,
     amendments: u32,
-    /// Requests that count so far.
+    /// The number of requests so far that count as attempts.
     requests: u32,
-    /// The tokens of those that failed.
+    /// The tokens spent on failed attempts.
     spent: TokenCount,
     waits: Roll,
 }
@@ -67,6 +67,7 @@ impl<'a> ModelCall<'a> {
             let what = "was sent no messages";
             return Err(self.client.error(ModelFault::BadRequest, what));
         }
+
         let mut nobody = Unwatched;
         let mut has_timed_out = false;
         loop {
@@ -76,20 +77,24 @@ impl<'a> ModelCall<'a> {
                 Ok(reply) => return Ok(self.completion(reply)),
                 Err(failure) => failure,
             };
+
             let error = failure.error;
             self.spent += error.spent;
             has_timed_out |= error.kind == ModelFault::Timeout;
-            // What is mended has been logged with its remedy.
-            if failure.next != NextAttempt::Amended && error.kind != ModelFault::TooLong {
-                self.client.log_words(&error);
+            // An amended request has already been logged, together with the amendment.
+            if failure.next != NextAttempt::WithAmendedRequest && error.kind != ModelFault::TooLong
+            {
+                self.client.log_provider_message(&error);
             }
+
             let Some(wait) = self.wait_before(failure.next, &error) else {
                 return Err(error);
             };
             if !sink.as_mut().is_none_or(|sink| sink.restart()) {
                 return Err(error);
             }
-            if failure.next != NextAttempt::Amended {
+
+            if failure.next != NextAttempt::WithAmendedRequest {
                 let labels = self.client.labels(&[("fault", error.kind.as_str())]);
                 counter!(metric::MODEL_RETRIES, labels).increment(1);
             }
@@ -97,7 +102,7 @@ impl<'a> ModelCall<'a> {
         }
     }
 
-    /// One attempt: through the breaker and a slot to the provider.
+    /// Makes one attempt: passes the breaker, waits for a slot in the queue, and sends the request.
     async fn attempt(
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
@@ -112,6 +117,7 @@ impl<'a> ModelCall<'a> {
         if let Some(wait) = gate.breaker.refuses_for() {
             return Err(breaker_open(wait).into());
         }
+
         let entered = Instant::now();
         let slot = gate.queue.enter(self.request.rank).await.map_err(|wait| {
             let what = "has asked for a long pause; ask less often, or raise the quota";
@@ -121,24 +127,28 @@ impl<'a> ModelCall<'a> {
         })?;
         let sent = Instant::now();
         self.queued += sent - entered;
+
         let admission = gate.breaker.admit().map_err(breaker_open)?;
         let _in_flight = gate.count_in_flight();
         if let Some(sink) = &mut sink {
             sink.sent();
         }
+
         let now = client.setup.clock.now();
         let result = client
             .transport
-            .send(self.request, sink, &slot, self.left(), now)
+            .send(self.request, sink, &slot, self.time_left(), now)
             .await;
         self.queued += slot.due_since() - sent;
+
         match &result {
-            Err(failure) if failure.next == NextAttempt::Amended => {}
+            Err(failure) if failure.next == NextAttempt::WithAmendedRequest => {}
             Err(AttemptError { error, .. }) if error.kind == ModelFault::RateLimited => {
                 slot.limited(error.retry_after, client.setup.options.backoff_first);
             }
             _ => self.requests += 1,
         }
+
         admission.settle(
             result
                 .as_ref()
@@ -153,12 +163,14 @@ impl<'a> ModelCall<'a> {
     fn wait_before(&mut self, next: NextAttempt, error: &ModelError) -> Option<Duration> {
         let may_go_on = self.requests < self.request.attempts_max.unwrap_or(u32::MAX);
         match next {
-            NextAttempt::Amended => {
+            NextAttempt::WithAmendedRequest => {
                 self.amendments += 1;
                 (self.amendments <= AMENDMENTS_MAX).then_some(Duration::ZERO)
             }
-            NextAttempt::AtOnce if may_go_on && !self.left().is_zero() => Some(Duration::ZERO),
-            NextAttempt::AsUsual if may_go_on => self.backoff(error),
+            NextAttempt::Immediately if may_go_on && !self.time_left().is_zero() => {
+                Some(Duration::ZERO)
+            }
+            NextAttempt::AfterBackoff if may_go_on => self.backoff(error),
             _ => None,
         }
     }
@@ -171,6 +183,7 @@ impl<'a> ModelCall<'a> {
         if !error.is_retryable() || not_worth_retrying.contains(&error.kind) {
             return None;
         }
+
         let options = &self.client.setup.options;
         let doubled = 2_u32.saturating_pow(self.failures - 1);
         let bound = options.backoff_first.saturating_mul(doubled);
@@ -179,30 +192,32 @@ impl<'a> ModelCall<'a> {
             Some(asked) => asked + spread(options.backoff_first, &mut self.waits),
             None => spread(bound.min(options.backoff_max), &mut self.waits),
         };
+
         let is_usual = self.failures < options.attempts_max
             && error.retry_after <= Some(options.retry_after_max);
         let is_worth_it =
-            is_usual || self.is_crowded_out(error) && self.used() + wait < RATE_LIMIT_WAIT_MAX;
-        (is_worth_it && wait < self.left()).then_some(wait)
+            is_usual || self.is_crowded_out(error) && self.time_used() + wait < RATE_LIMIT_WAIT_MAX;
+        (is_worth_it && wait < self.time_left()).then_some(wait)
     }
 
-    /// True if a person has met a rate limit that a world may have used up. That world pauses now, so waiting helps.
+    /// True if a person's call has hit a rate limit that a world's background calls may have used up. Those calls are
+    /// now paused, so waiting helps.
     fn is_crowded_out(&self, error: &ModelError) -> bool {
         error.kind == ModelFault::RateLimited
             && self.request.rank == CallRank::Person
             && self.client.gate.queue.has_served_world()
     }
 
-    fn used(&self) -> Duration {
+    fn time_used(&self) -> Duration {
         self.started.elapsed().saturating_sub(self.queued)
     }
 
-    fn left(&self) -> Duration {
+    fn time_left(&self) -> Duration {
         self.client
             .transport
             .options
             .deadline
-            .saturating_sub(self.used())
+            .saturating_sub(self.time_used())
     }
 
     fn completion(&self, reply: Reply) -> Completion {

@@ -1,4 +1,4 @@
-//! Takes out of a provider's words whatever they repeat of the request, because that is people's text.
+//! Removes from a provider's error message any text that it repeats from the request, because people wrote that text.
 
 use std::ops::Range;
 
@@ -6,18 +6,18 @@ use crate::llm::keys::ProviderKey;
 use crate::llm::model::ModelRequest;
 
 const SHOWN_CHARS_MAX: usize = 500;
-/// Shorter runs of words are the same in any two texts, unless they are quoted.
+/// A shorter run of words could occur in any two texts, so it counts as an echo only if it is quoted.
 const RUN_BYTES_MIN: usize = 12;
-/// A single word gives something away if it is this long, or half as long and has a digit.
+/// A single word counts as an echo if it is this long, or half as long and contains a digit.
 const WORD_BYTES_MIN: usize = 14;
 const HIDDEN: &str = "[..]";
 const OPENERS: [char; 7] = ['"', '\'', '`', '“', '‘', '«', ':'];
 const CLOSERS: [char; 6] = ['"', '\'', '`', '”', '’', '»'];
-/// How keys begin. A gateway's error may hold one that Parlor doesn't know.
+/// Common key prefixes. A gateway's error may contain a key that Parlor doesn't know.
 const KEY_PREFIXES: [&str; 4] = ["sk-", "gsk_", "xai-", "AIza"];
 const KEY_BYTES_MIN: usize = 16;
 
-/// `said` as one short line without keys and without the text of `request`. `None` if it is empty.
+/// Returns `said` as one short line, without keys and without the text of `request`. Returns `None` if it is empty.
 pub(super) fn for_operator(
     said: &str,
     key: Option<&ProviderKey>,
@@ -31,6 +31,7 @@ pub(super) fn for_operator(
         let before = &words[at.saturating_sub(2)..at];
         if is_key(word, before) { "***" } else { *word }
     });
+
     let mut line = shown.collect::<Vec<_>>().join(" ");
     if let Some(key) = key {
         line = key.hidden_in(&line);
@@ -38,13 +39,14 @@ pub(super) fn for_operator(
     if let Some((end, _)) = line.char_indices().nth(SHOWN_CHARS_MAX) {
         line.replace_range(end.., "…");
     }
+
     if let Some(request) = request {
         line = without_echoes(&line, &searchable(request));
     }
     (!line.is_empty()).then_some(line)
 }
 
-/// True if `word` begins like a key, or is long and called one by the words `before` it.
+/// True if `word` begins like a key, or if it is long and the words `before` it mention a key.
 fn is_key(word: &str, before: &[&str]) -> bool {
     let word = word.trim_start_matches(|c: char| !c.is_alphanumeric());
     let is_announced = before.iter().any(|one| one.to_lowercase().contains("key"));
@@ -52,7 +54,7 @@ fn is_key(word: &str, before: &[&str]) -> bool {
         || (is_announced && word.len() >= KEY_BYTES_MIN && !word.contains("://"))
 }
 
-/// Where the words of a text are. In scripts without spaces each character counts as one.
+/// Returns the positions of the words in a text. In scripts without spaces, each character counts as a word.
 fn words_in(text: &str) -> Vec<Range<usize>> {
     let mut words: Vec<Range<usize>> = Vec::new();
     let mut may_go_on = false;
@@ -97,7 +99,7 @@ fn without_echoes(line: &str, asked: &str) -> String {
             continue;
         };
         let place = start.start..end.end;
-        if !gives_away(line, run) && !is_quoted(line, &place) {
+        if !is_revealing(line, run) && !is_quoted(line, &place) {
             continue;
         }
         match echoes.last_mut() {
@@ -105,6 +107,7 @@ fn without_echoes(line: &str, asked: &str) -> String {
             _ => echoes.push(place),
         }
     }
+
     let mut shown = line.to_owned();
     for echo in echoes.into_iter().rev() {
         shown.replace_range(echo, HIDDEN);
@@ -112,7 +115,7 @@ fn without_echoes(line: &str, asked: &str) -> String {
     shown
 }
 
-/// How many of these words stand in a row in the request. The last may be cut short.
+/// Counts how many of these words appear consecutively in the request. The last one may be truncated.
 fn echoed_words(line: &str, words: &[Range<usize>], asked: &str) -> usize {
     let mut run = String::new();
     let mut rest = asked;
@@ -123,7 +126,7 @@ fn echoed_words(line: &str, words: &[Range<usize>], asked: &str) -> usize {
     words.iter().take_while(is_echoed).count()
 }
 
-fn gives_away(line: &str, run: &[Range<usize>]) -> bool {
+fn is_revealing(line: &str, run: &[Range<usize>]) -> bool {
     let bytes: usize = run.iter().map(Range::len).sum();
     let has_digit = |word: &Range<usize>| line[word.clone()].contains(char::is_numeric);
     let bytes_min = match run {
@@ -147,7 +150,7 @@ mod tests {
     use crate::llm::model::{PromptTurn, TurnRole};
 
     #[test]
-    fn what_people_wrote_is_taken_out_and_the_rest_stays() {
+    fn echoed_request_text_is_removed_and_the_rest_is_kept() {
         let turns = [
             "Ann: I owe Bob money.\nIt's a lot!",
             "Ann: Plum",

@@ -1,5 +1,5 @@
-//! What a provider means by an error. The status alone misleads: a spent budget comes as 400, 402, 403 or 429, and a
-//! prompt that is too long as 400, 403, 413, 422, 429 or 500. So codes and known phrases come first.
+//! Classifies providers' errors. The status alone is misleading: a spent budget is reported as 400, 402, 403 or 429,
+//! and a prompt that is too long as 400, 403, 413, 422, 429 or 500. So error codes and known phrases take precedence.
 
 use std::sync::LazyLock;
 
@@ -17,7 +17,7 @@ struct Signs {
     phrases: &'static [&'static str],
 }
 
-/// The first that matches counts.
+/// The first matching entry wins.
 const SIGNS: [Signs; 8] = [
     Signs {
         kind: ModelFault::BudgetSpent,
@@ -167,9 +167,10 @@ const SIGNS: [Signs; 8] = [
     },
 ];
 
-/// One request that is above the tokens of a minute. Waiting doesn't help, although OpenAI sends it as 429.
+/// The error for a single request that exceeds the tokens-per-minute limit. Waiting doesn't help, although OpenAI sends
+/// it as 429.
 const TOO_LARGE: &str = "request too large";
-/// OpenRouter's 402 while other requests hold the credit.
+/// OpenRouter sends this code with a 402 while requests in flight have reserved the credit.
 const CREDIT_IN_FLIGHT: &str = "openrouter_in_flight_budget";
 
 const OUT_OF_MEMORY: [&str; 8] = [
@@ -195,7 +196,7 @@ static NO_SYSTEM_ROLE: LazyLock<Regex> = LazyLock::new(|| {
 /// A smaller number in a refusal is about something else.
 const CONTEXT_TOKENS_LEAST: u32 = 512;
 
-/// Where a refusal names the context. The first that matches counts.
+/// Patterns that find the context size in a refusal. The first match wins.
 static CONTEXT: LazyLock<[Regex; 3]> = LazyLock::new(|| {
     let named = r"(?x) (?: context\ (?:length|size|window) | maximum\ (?:prompt|model|allowed\ input)\ length
         | tokens\ allowed | limit | n_ctx | max\ size | must\ be\ <= | must\ have\ less\ than )
@@ -216,10 +217,11 @@ impl ProviderError {
         let fits = |signs: &&Signs| {
             signs.codes.iter().any(has) || signs.phrases.iter().any(|phrase| text.contains(phrase))
         };
-        let told = SIGNS.iter().find(fits).map(|signs| signs.kind);
-        match (status, told) {
+        let matched = SIGNS.iter().find(fits).map(|signs| signs.kind);
+
+        match (status, matched) {
             (None | Some(429), _) if self.is_daily_quota => F::BudgetSpent,
-            (None, told) => told.unwrap_or(F::ServerError),
+            (None, matched) => matched.unwrap_or(F::ServerError),
             (Some(300..=399), _) => F::BadRequest,
             (Some(401), _) => F::BadKey,
             (Some(402), _) if has(&CREDIT_IN_FLIGHT) => F::RateLimited,
@@ -230,10 +232,10 @@ impl ProviderError {
             (Some(403), Some(F::UnknownModel)) | (Some(404), _) => F::UnknownModel,
             (Some(403), _) => F::BadKey,
             (Some(408), _) => F::Timeout,
-            // 498 is Groq's for a full flex tier.
+            // Groq sends 498 when its flex tier is full.
             (Some(429 | 498), _) => F::RateLimited,
             (Some(409 | 424 | 499..), _) => F::ServerError,
-            (Some(_), told) => told.unwrap_or(F::BadRequest),
+            (Some(_), matched) => matched.unwrap_or(F::BadRequest),
         }
     }
 
@@ -248,17 +250,18 @@ impl ProviderError {
             .all(|word| self.text.contains(word))
     }
 
-    /// Parlor's turns always alternate, so a template that says otherwise has stumbled over the system text.
+    /// Parlor's turns always alternate, so if a chat template says that they don't, it has failed on the system text.
     pub(super) fn refuses_system_role(&self) -> bool {
         NO_SYSTEM_ROLE.is_match(&self.text.to_lowercase())
     }
 
-    /// The numbers of a refusal as too long, if it has any.
+    /// Extracts the sizes from an error about a prompt that is too long, if it states any.
     pub(super) fn stated_size(&self) -> Option<StatedSize> {
         let text = without_separators(&self.text.to_lowercase());
         let named = |place: &Regex| place.captures(&text)?[1].parse().ok();
         let context = self.context.or_else(|| CONTEXT.iter().find_map(named));
         let context = context.filter(|tokens| *tokens >= CONTEXT_TOKENS_LEAST)?;
+
         let words = text.split(|c: char| !c.is_alphanumeric() && !matches!(c, '-' | '_'));
         let numbers = words.filter_map(|word| word.parse::<u32>().ok());
         Some(StatedSize {
@@ -268,7 +271,7 @@ impl ProviderError {
     }
 }
 
-/// `131,072` as `131072`.
+/// Removes thousands separators: `131,072` becomes `131072`.
 fn without_separators(text: &str) -> String {
     static THOUSANDS: LazyLock<Regex> = LazyLock::new(|| pattern(",([0-9]{3})"));
     THOUSANDS.replace_all(text, "$1").into_owned()
@@ -282,7 +285,7 @@ mod tests {
     const ERRORS: &str = include_str!("errors.txt");
 
     #[test]
-    fn errors_are_read_as_their_senders_mean_them() {
+    fn recorded_errors_are_classified_correctly() {
         for line in ERRORS.lines().filter(|line| !line.starts_with('#')) {
             let parts: Vec<_> = line.splitn(3, " | ").collect();
             let error = ProviderError::read(parts[2]);

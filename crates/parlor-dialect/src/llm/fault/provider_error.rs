@@ -15,8 +15,8 @@ const WORDS_MAX: usize = 16;
 /// Maximum length of a provider's code that may be quoted in an error.
 const WORD_CHARS_MAX: usize = 40;
 
-/// The fields in which providers explain what is wrong. OpenRouter has the error of the provider behind it in
-/// `metadata.raw`. Fields that repeat the request (`input`, `flagged_input`, `failed_generation`) are not among them.
+/// The fields in which providers explain what is wrong. OpenRouter puts the upstream provider's error in
+/// `metadata.raw`. Fields that repeat the request (`input`, `flagged_input`, `failed_generation`) are left out.
 const EXPLAINING_FIELDS: [&str; 16] = [
     "error",
     "errors",
@@ -44,13 +44,13 @@ const CODE_FIELDS: [&str; 7] = [
     "status",
     "type",
 ];
-/// After these, a message of a Python server repeats the request.
+/// In a message from a Python server, the text after any of these repeats the request.
 const ECHO_MARKS: [&str; 3] = ["'input':", "\"input\":", "input_value="];
 
 /// The documented fields of a provider's error.
 #[derive(Debug, Default)]
 pub(super) struct ProviderError {
-    /// Short identifiers, the most exact first.
+    /// Short identifiers, most specific first.
     pub(super) words: Vec<String>,
     /// Its explanation, which may repeat a key or people's text.
     pub(super) text: String,
@@ -61,7 +61,7 @@ pub(super) struct ProviderError {
     /// The size of the context, which llama.cpp names in a field.
     pub(super) context: Option<u32>,
     pub(super) retry_delay: Option<Duration>,
-    /// Gemini names a quota that lasts a day, whatever delay it asks for.
+    /// Gemini has named a daily quota, which applies whatever retry delay it asks for.
     pub(super) is_daily_quota: bool,
 }
 
@@ -89,7 +89,7 @@ impl ProviderError {
         self.field.as_ref().unwrap_or(&self.text).clone()
     }
 
-    /// The JSON parser bounds the depth.
+    /// Collects the error's fields recursively. The JSON parser bounds the depth.
     fn gather(&mut self, value: &Value) {
         match value {
             Value::String(text) => match serde_json::from_str(text) {
@@ -125,10 +125,12 @@ impl ProviderError {
             let written = || text(name)?.parse().ok();
             fields.get(name)?.as_u64().or_else(written)
         };
+
         let words = CODE_FIELDS.into_iter().filter_map(text);
         let words = words.filter(|word| is_identifier(word) && *word != "error");
         self.words.extend(words.map(str::to_owned));
         self.words.truncate(WORDS_MAX);
+
         let statuses = ["code", "status", "status_code"]
             .into_iter()
             .filter_map(number);
@@ -136,11 +138,13 @@ impl ProviderError {
         self.status = statuses
             .find(|status| (400..600).contains(status))
             .or(self.status);
+
         let context = number("n_ctx").and_then(|tokens| u32::try_from(tokens).ok());
         self.context = context.filter(|tokens| *tokens > 0).or(self.context);
         self.is_daily_quota |= text("quotaId").is_some_and(|id| id.contains("PerDay"));
         let delay = text("retryDelay").and_then(|delay| http::seconds(delay.strip_suffix('s')?));
         self.retry_delay = delay.or(self.retry_delay);
+
         if let Some(field) = text("param").filter(|field| !field.is_empty()) {
             self.field = Some(field.to_owned());
         }
@@ -169,7 +173,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_complaint_is_what_is_wrong_and_nothing_of_what_was_asked() {
+    fn a_complaint_says_what_is_wrong_without_repeating_the_request() {
         let complaint = |body: &str| ProviderError::read(body).complaint();
         let named = json!({"error": {"message": "Use 'max_completion_tokens' instead.",
             "param": "max_tokens"}});

@@ -108,11 +108,11 @@ pub struct ModelError {
     pub requests: u32,
     /// The tokens of all attempts.
     pub spent: TokenCount,
-    /// The provider's own words, without keys or people's text. For the operator only.
+    /// The provider's own error message, without keys or people's text. For the operator only.
     pub provider_said: Option<String>,
-    /// The budget that is spent is the payer's own: others can still ask.
+    /// The spent budget is the payer's own, so other people can still make calls.
     pub is_payers_budget: bool,
-    /// What may fit, if a client's request was too long.
+    /// If a client's request was too long, the sizes that may fit.
     pub fitting: Option<Box<FittingSize>>,
 }
 
@@ -144,7 +144,7 @@ impl ModelError {
         self
     }
 
-    /// `account` of this error with the provider's own words after it. For the operator only.
+    /// Appends the provider's own message to `account`, a description of this error. For the operator only.
     pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
         match &self.provider_said {
             Some(said) => format!("{account}. It says: {said}"),
@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn whether_to_try_again_reaches_the_port() {
+    fn a_port_error_is_retryable_if_the_fault_is() {
         for kind in ModelFault::ALL {
             let port = PortError::from(ModelError::new(kind, "x"));
 

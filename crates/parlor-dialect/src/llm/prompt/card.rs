@@ -42,6 +42,7 @@ impl SpeakerTexts {
                 .filter(move |entry| places.contains(&entry.place));
             there.map(|entry| entry.text.clone())
         };
+
         let mut persona: Vec<_> = lore(&[LorePlace::BeforeDescription]).collect();
         match own_persona(&prompt.speaker, card) {
             Some(own) => persona.push(own),
@@ -51,12 +52,14 @@ impl SpeakerTexts {
             }
         }
         persona.extend(lore(&[LorePlace::AfterDescription, LorePlace::Personality]));
+
         // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
             Some(_) => Vec::from_iter(card.scenario(&macros).as_deref().map(data::paragraphs)),
             None => bounded(card.scenario(&macros)),
         };
         scenario.extend(lore(&[LorePlace::Scenario]).map(|text| data::paragraphs(&text)));
+
         Self {
             persona: data::paragraphs(&persona.join("\n")),
             scenario,

@@ -1,13 +1,13 @@
-//! What a model is asked where a person is spoken to: the card as its author meant it, and few rules.
+//! Builds the prompt for talking to a person: the card as its author intended it, and few rules.
 //!
 //! ```text
-//! system   who talks, the persona, the scenario, examples, what is remembered    the same all through a talk
-//! turns    the greeting, and the latest lines                                    only grow, then go in a block
-//! note     lore, the date, relevant older lines, the mood, the last reminder     another each time
+//! system   who talks, the persona, the scenario, examples, memories             constant during a talk
+//! turns    the greeting and the latest lines                                    grow, and are dropped in blocks
+//! note     lore, the date, relevant older lines, the mood, the last reminder    different every time
 //! ```
 //!
-//! A provider keeps the beginning of a prompt and charges less for it the next time. So whatever changes from line to
-//! line stands behind the history, and the room for the history does not depend on it.
+//! Providers cache the beginning of a prompt and charge less for it the next time. So everything that changes from line
+//! to line comes after the history, and does not affect how much room the history gets.
 
 mod marks;
 mod memories;
@@ -32,7 +32,7 @@ use std::borrow::Cow;
 
 /// Tokens for the note after the history, excluding lore and recalled lines: the mood, the reminder, the crisis rule.
 const NOTE_TOKENS: usize = 180;
-/// Beside a full history, memories keep 1/n of the context, up to the token limit below.
+/// When the history is full, memories still keep 1/n of the context, up to the token limit below.
 const MEMORY_SHARE: usize = 7;
 const MEMORY_TOKENS_KEPT: usize = 1_500;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
@@ -55,7 +55,7 @@ pub(in crate::llm) struct ChatLayout<'a> {
     texts: SpeakerTexts,
     /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
-    /// What memories have at least, and at most.
+    /// The minimum and maximum token budget for memories.
     memory_tokens: usize,
     memory_tokens_max: usize,
     history_tokens: usize,
@@ -70,6 +70,7 @@ impl<'a> ChatLayout<'a> {
         let (lore, report) = fitting(prompt, limits);
         let stays = |lore: &Lore| lore.constant && !matches!(lore.place, LorePlace::Depth(_));
         let (standing, moving_lore): (Vec<_>, Vec<_>) = lore.into_iter().partition(stays);
+
         let chat = prompt.chat.as_deref();
         let is_third = |line: &PromptLine| {
             line.from != prompt.speaker.name && !prompt.present.contains(&line.from)
@@ -77,6 +78,7 @@ impl<'a> ChatLayout<'a> {
         let has_third = prompt.present.len() == 2 && prompt.memory.iter().any(is_third);
         let memory_tokens_max = chat.and_then(|chat| chat.memories.tokens_max);
         let memory_tokens_max = memory_tokens_max.map_or(usize::MAX, |tokens| tokens as usize);
+
         let mut layout = Self {
             memory_tokens_max,
             is_group: prompt.present.len() > 2 || has_third,
@@ -105,7 +107,7 @@ impl<'a> ChatLayout<'a> {
         self.overflow
     }
 
-    /// True if what a client has sent doesn't fit, even without older lines.
+    /// True if the parts that a client has sent don't fit, even without older lines.
     pub(in crate::llm) fn is_overfull(&self) -> bool {
         self.is_overfull
     }
@@ -117,6 +119,7 @@ impl<'a> ChatLayout<'a> {
         let taken = TURN_TOKENS + estimate(&self.standing_text()) + self.reserved_tokens();
         // A client's parts take room from the history, never from the persona.
         let taken = taken.saturating_sub(self.client.leading_tokens());
+
         let least = context / HISTORY_SHARE;
         let over = (taken + least).saturating_sub(context);
         if over > 0 {
@@ -126,9 +129,11 @@ impl<'a> ChatLayout<'a> {
             self.overflow = (tokens > tokens_max).then_some(PersonaOverflow { tokens, tokens_max });
             self.texts.persona = head(&self.texts.persona, tokens_max).to_owned();
         }
+
         let room = context.saturating_sub(taken).max(least);
         let room = self.room_beside_client(room);
         let least = least.max(self.latest_tokens()).min(room);
+
         let cost_of_one = |text: &String| estimate(text) + TURN_TOKENS;
         let cost = |examples: &[String]| examples.iter().map(cost_of_one).sum::<usize>();
         while cost(&examples) > (room / EXAMPLES_SHARE).min(room - least) {
@@ -139,7 +144,7 @@ impl<'a> ChatLayout<'a> {
         self.texts.examples = examples;
     }
 
-    /// What a client's parts leave of `room`. The lines to answer always have theirs.
+    /// Returns what is left of `room` after a client's parts. The lines to answer always keep their room.
     fn room_beside_client(&mut self, room: usize) -> usize {
         let kept = self.client.kept_tokens();
         let latest = self.latest_tokens();
@@ -174,6 +179,7 @@ impl<'a> ChatLayout<'a> {
     fn lines_out_of_sight(&self) -> usize {
         let lines = self.prompt.memory.iter().enumerate();
         let costs: Vec<_> = lines.map(|(index, line)| self.cost(index, line)).collect();
+
         let mut first = 0;
         let mut tokens = 0;
         for (last, cost) in costs.iter().enumerate() {
@@ -224,10 +230,12 @@ impl<'a> ChatLayout<'a> {
             system::persona(prompt, &self.texts.persona).join("\n"),
             scene.join("\n"),
         ];
+
         if !self.texts.examples.is_empty() {
             let examples = self.texts.examples.join("\n\n");
             parts.push(format!("How you talk, from other chats:\n{examples}"));
         }
+
         parts.retain(|part| !part.is_empty());
         let text = parts.join("\n\n");
         if prompt.to == [NAMELESS] && text.contains(NAMELESS) {
@@ -247,6 +255,7 @@ impl<'a> ChatLayout<'a> {
         } else {
             format!("You are {me}. You talk to {}.", self.whom())
         };
+
         let others = prompt.present.iter();
         let others =
             others.filter(|name| **name != prompt.speaker.name && !prompt.to.contains(name));
@@ -254,6 +263,7 @@ impl<'a> ChatLayout<'a> {
         if !others.is_empty() {
             text = format!("{text} Also there: {}.", words::list(&others));
         }
+
         let own = format!("Write {me}'s next reply, in the language of the chat.");
         let card = prompt.speaker.card.as_ref();
         let authors = card.and_then(|card| card.system(&MacroValues::of(prompt), &own));
@@ -281,8 +291,9 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The lines from `first` on, as turns that start with a user turn, and how far the next prompt will repeat them:
-    /// up to the first lore between them, which moves on with each line.
+    /// Returns the lines from `first` on, as turns that start with a user turn. The cache mark ends the part that the
+    /// next prompt will repeat. That part ends at the first lore between the lines, because such lore moves with every
+    /// new line.
     fn history(&mut self, first: usize) -> (Vec<PromptTurn>, CacheMark) {
         let all = self.prompt.memory.iter().enumerate().skip(first);
         let spoken = all.filter(|(place, _)| !self.chat.stand_ins.contains(place));
@@ -290,6 +301,7 @@ impl<'a> ChatLayout<'a> {
         let deep: Vec<_> = self.moving_lore.iter().cloned().filter_map(deep).collect();
         let deepest = deep.iter().map(|(depth, _)| *depth).max().unwrap_or(0);
         let deepest = deepest.max(self.client.moving_depth());
+
         let mut turns = Vec::new();
         let mut mark = CacheMark::after(&turns);
         self.client.add_notes(&mut turns, ..first);
@@ -299,14 +311,17 @@ impl<'a> ChatLayout<'a> {
             self.client.add_before(&mut turns, *index);
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
+
             let is_own = line.from == self.prompt.speaker.name;
             let words = match is_own {
                 true => shaped::own(text, &self.names),
                 false => shaped::heard(text, &self.names),
             };
+
             let mut hearing = self.mark_before(*index);
             if is_own && !hearing.is_empty() {
-                // In its own turn, the model would learn to write marks.
+                // The mark goes into a user turn. If it were in the model's own turn, the model would learn to write
+                // marks.
                 append(
                     &mut turns,
                     TurnRole::User,
@@ -314,6 +329,7 @@ impl<'a> ChatLayout<'a> {
                     &std::mem::take(&mut hearing),
                 );
             }
+
             let words = hearing + &words;
             let (role, words) = match is_own {
                 true => (TurnRole::Assistant, words),
@@ -325,9 +341,11 @@ impl<'a> ChatLayout<'a> {
                 mark = CacheMark::after(&turns);
             }
         }
+
         add_lore(&mut turns, &deep, 0, lines.len(), &self.names);
         self.client
             .add_notes(&mut turns, self.prompt.memory.len()..);
+
         if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
             let beginning = if first == 0 {
                 "(The chat begins.)"
@@ -344,12 +362,14 @@ impl<'a> ChatLayout<'a> {
         self.report.memory_dropped = self.lines_out_of_sight();
         let memories = self.memories();
         self.report.recalled_dropped = memories.dropped;
+
         let (mut turns, mark) = self.history(self.report.memory_dropped);
         let note = self.note(memories.changing, self.cue());
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);
         turns.extend(self.client.last_rounds());
+
         let system = self.standing_text() + &memories.standing;
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);

@@ -1,8 +1,7 @@
-//! What a client sends besides the lines, in a prompt: its system messages, the calls of its tools, and the format
-//! that it wants.
+//! Lays out what a client sends besides the lines: its system messages, its tool calls and the reply format.
 //!
-//! All of it is kept whole, except for old calls, which go with the lines around them. If it doesn't fit, the client
-//! is told.
+//! None of this is truncated, except that old tool calls are dropped with the lines around them. If it doesn't fit, the
+//! client gets an error.
 
 use super::{TURN_TOKENS, append, data, shaped, system};
 use crate::llm::clean::NOTE_BEGINS;
@@ -12,7 +11,8 @@ use parlor_model::client::{Interlude, InterludeContent, ToolChoice, WantedJson};
 use parlor_model::{Prompt, PromptLine};
 use std::ops::RangeBounds;
 
-/// Clients put notes a few lines from the end, anew each time. One that is further back is taken to stay.
+/// Clients insert notes a few lines from the end, and move them with every request. A note that is further back than
+/// this is assumed to stay in place.
 const MOVING_NOTE_DEPTH_MAX: usize = 10;
 
 /// The client's parts of a prompt. Without a client there are none.
@@ -28,7 +28,7 @@ impl<'a> ClientLayout<'a> {
         Self { prompt, interludes }
     }
 
-    /// The tokens of all that can't be left out, the lines to answer included.
+    /// The tokens of everything that can't be left out, including the lines to answer.
     pub(in crate::llm) fn required_tokens(self) -> usize {
         let latest = self
             .prompt
@@ -42,7 +42,8 @@ impl<'a> ClientLayout<'a> {
         self.kept_tokens() + latest.map(cost).sum::<usize>()
     }
 
-    /// The index of the first line to answer: the person's last. Only a client's are never cut.
+    /// The index of the first line to answer, which is the person's last line. Only a client's lines are protected from
+    /// truncation, so without a client this is the number of lines.
     pub(super) fn first_latest(self) -> usize {
         let lines = &self.prompt.memory;
         let last = lines
@@ -58,7 +59,7 @@ impl<'a> ClientLayout<'a> {
         note.map_or(0, |note| estimate(&system::scene_note(note)))
     }
 
-    /// The tokens of all that can't be left out, besides lines.
+    /// The tokens of everything that can't be left out, excluding lines.
     pub(super) fn kept_tokens(self) -> usize {
         let notes = self.notes(..).map(|note| TURN_TOKENS + estimate(&note));
         self.leading_tokens()
@@ -79,7 +80,7 @@ impl<'a> ClientLayout<'a> {
         rounds.sum()
     }
 
-    /// How many lines from the end the first note stands that will have moved on in the next prompt.
+    /// The depth, in lines from the end, of the earliest note that will have moved by the next prompt.
     pub(super) fn moving_depth(self) -> usize {
         let notes = self.interludes.iter();
         let notes = notes.filter(|one| matches!(one.content, InterludeContent::Note(_)));
@@ -97,7 +98,7 @@ impl<'a> ClientLayout<'a> {
         }
     }
 
-    /// Adds what stands just before the line with this index.
+    /// Adds the notes and tool calls that come just before the line with this index.
     pub(super) fn add_before(self, turns: &mut Vec<PromptTurn>, index: usize) {
         for one in self.at(index) {
             match &one.content {
@@ -107,13 +108,13 @@ impl<'a> ClientLayout<'a> {
         }
     }
 
-    /// The calls since the last line. They end the prompt, as providers expect it of results.
+    /// The tool calls since the last line. They go at the end of the prompt, where providers expect tool results.
     pub(super) fn last_rounds(self) -> impl Iterator<Item = PromptTurn> {
         self.at(self.prompt.memory.len()).iter().filter_map(round)
     }
 
-    /// Says in words what the request's fields say: not every server shows those to its model, and OpenAI refuses
-    /// to give JSON unless the prompt asks for it.
+    /// Restates the request's tool choice and format in words. Not every server shows those fields to its model, and
+    /// OpenAI refuses to return JSON unless the prompt asks for it.
     pub(super) fn form_rule(self) -> Option<String> {
         let form = self.prompt.form()?;
         let call = match &form.tool_choice {
@@ -125,6 +126,7 @@ impl<'a> ClientLayout<'a> {
                 .may_call()
                 .then(|| "Call a tool first where one is needed.".to_owned()),
         };
+
         let json = form.json.as_ref().map(|json| match json {
             WantedJson::Object => "Reply with one JSON object, and nothing else.".to_owned(),
             WantedJson::Schema(named) => {
@@ -133,6 +135,7 @@ impl<'a> ClientLayout<'a> {
                 format!("Reply with JSON that fits this schema, and nothing else: {schema}")
             }
         });
+
         let rules: Vec<_> = call.into_iter().chain(json).collect();
         (!rules.is_empty()).then(|| rules.join("\n"))
     }
@@ -156,8 +159,8 @@ impl<'a> ClientLayout<'a> {
     }
 }
 
-/// A system message between the lines. Many chat templates take the role only at the start, so it gets the mark that
-/// no speaker's text can have.
+/// Formats a system message between the lines. Many chat templates accept the system role only at the start, so the
+/// message gets the note prefix instead, which no speaker's text can have.
 fn note(text: &str) -> String {
     format!("{NOTE_BEGINS} {}]", shaped::as_written(text))
 }

@@ -68,7 +68,7 @@ fn rule_of_emergency(danger: Danger, whom: &str) -> String {
     )
 }
 
-/// Phrases can't tell a life from a story, so the model is left to do that.
+/// Phrase matching can't distinguish real life from a story, so these rules leave that to the model.
 fn rule_of_tact(tact: &Tact, whom: &str) -> Option<String> {
     match tact {
         Tact::Usual => None,

@@ -57,12 +57,12 @@ pub(super) fn addressee(prompt: &Prompt, nameless: &str) -> String {
 /// Rewrites speech so that none of its lines looks like another speaker's turn: "Ross: no" said by Rachel becomes
 /// "Ross, no".
 pub(super) fn said(text: &str, names: &SpeakerNames) -> String {
-    // Lines are tested apart, where each begins a clause, and again together, where two may form a label.
+    // Lines are checked separately, because each begins a clause, and again joined, because two may form a label.
     let text = unlabelled_lines(text, names).join(" ");
     without_whispers(&names.without_labels(&text))
 }
 
-/// Like [`said`], for speech that stands in quotation marks inside a note in brackets, and must close neither.
+/// Like [`said`], for speech that is placed in quotation marks inside a bracketed note, and must not close either.
 pub(super) fn quoted(text: &str, names: &SpeakerNames) -> String {
     let text = said(text, names).replace(['[', ']'], "");
     text.replace(['"', '＂'], "'")
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_begins_like_a_turn_is_none() {
+    fn a_line_that_begins_like_a_turn_loses_its_colon() {
         let cast = &SpeakerNames::new(["Ross".into(), "Rachel".into()]);
         assert_eq!(said("Ross: I did it", cast), "Ross, I did it");
         assert_eq!(
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn a_label_is_found_wherever_it_stands_and_however_it_is_dressed() {
+    fn a_label_is_found_in_any_position_and_any_disguise() {
         for (typed, sent) in [
             ("fine - Bob Miller: me", "fine - Bob Miller, me"),
             ("fine bob  miller : me", "fine bob miller , me"),

@@ -22,11 +22,12 @@ const HEADINGS: [(PromptFactKind, &str); 5] = [
     ),
 ];
 
-/// The rows for as many facts as fit into `tokens_max`, and for the first in any case.
+/// Formats as many facts as fit into `tokens_max`. The first fact is always included.
 pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> Vec<String> {
     let Some(plot) = &prompt.plot else {
         return Vec::new();
     };
+
     let mut tokens = 0;
     let fits = |fact: &&PromptFact| {
         let is_first = tokens == 0;
@@ -34,6 +35,7 @@ pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> 
         is_first || tokens <= tokens_max
     };
     let facts: Vec<_> = plot.facts.iter().take_while(fits).collect();
+
     let row = |fact: &&PromptFact| {
         let urge = if fact.is_asked {
             " (If this is what you are asked, say it, with its details.)"
@@ -42,12 +44,14 @@ pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> 
         };
         format!("- {}{urge}", data::quoted(&fact.text, names))
     };
+
     let mut rows = Vec::new();
     for (kind, heading) in HEADINGS {
         let mut of_kind = facts.iter().filter(|fact| fact.kind == kind).peekable();
         rows.extend(of_kind.peek().map(|_| heading.to_owned()));
         rows.extend(of_kind.map(row));
     }
+
     if plot.hides_more {
         rows.push("There is something else that you hide. If you are pressed, evade, and make nothing up.".to_owned());
     }

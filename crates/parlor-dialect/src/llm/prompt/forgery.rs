@@ -1,4 +1,4 @@
-//! Finds what a text could use to pass for another's turn, or for a mark that Parlor sets.
+//! Finds and defuses text that could pass for another speaker's turn or for one of Parlor's marks.
 
 use crate::llm::clean::begins_with_figure;
 use parlor_model::likeness::{self, COLONS, NameLook, tells_apart};
@@ -24,7 +24,7 @@ const CLOSING: [char; 10] = [')', ']', '}', '）', '］', '】', '﹚', '⁾', '
 #[derive(Debug)]
 pub(super) struct SpeakerNames {
     names: BTreeSet<Name>,
-    /// Made when first needed: most prompts have no colon.
+    /// Built on first use, because most prompts have no colon.
     labels: OnceLock<Vec<TurnLabel>>,
 }
 
@@ -34,7 +34,8 @@ struct TurnLabel {
     kind: LabelKind,
 }
 
-/// A whole name counts anywhere. The others count only where a clause begins: "my favourite model: the T" is no turn.
+/// A whole name counts as a label anywhere. The other kinds count only at the start of a clause, so that "my favourite
+/// model: the T" is not a turn.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LabelKind {
     WholeName,
@@ -65,6 +66,7 @@ impl SpeakerNames {
             Purpose::Gossip(quote) => Some(&quote.who),
             Purpose::Open | Purpose::Reply | Purpose::Aside => None,
         };
+
         let known = std::iter::once(&prompt.speaker.name)
             .chain(&prompt.to)
             .chain(&prompt.present)
@@ -118,6 +120,7 @@ impl SpeakerNames {
         let Some((first, _)) = letters.last() else {
             return false;
         };
+
         let end = NameLook::of(&text[*first..]);
         let counts = |one: &&TurnLabel| row == RowKind::Prose || one.kind != LabelKind::Role;
         let labels = self.labels().iter().filter(counts);
@@ -136,7 +139,7 @@ impl SpeakerNames {
         })
     }
 
-    /// Puts a comma for each colon that follows a label, or a label and a remark on how the line is said.
+    /// Replaces a colon with a comma if it follows a label, with or without a remark on how the line is said.
     pub(super) fn without_labels(&self, line: &str) -> String {
         self.without_labels_in(line, RowKind::Prose)
     }
@@ -154,6 +157,7 @@ impl SpeakerNames {
                 plain.push(c);
                 continue;
             }
+
             start = at + c.len_utf8();
             let has_remark = before.trim_end_matches([' ', '*', '_']).ends_with(CLOSING);
             let action = before.trim_end().strip_suffix('*');
@@ -163,6 +167,7 @@ impl SpeakerNames {
                 before_remark.take_if(|_| has_remark),
                 before_action,
             ];
+
             let after = &line[start..];
             let is_harmless =
                 is_part_of_sign(before, after) || row == RowKind::Code && is_syntax(before, after);
@@ -181,13 +186,13 @@ impl SpeakerNames {
     }
 }
 
-/// True after anything but a letter of a script that sets words apart.
+/// True unless `before` ends with a letter or digit of a script that separates words with spaces.
 fn begins_word(before: &str) -> bool {
     let has_no_spaces = |c: char| matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}');
     !before.ends_with(|c: char| c.is_alphanumeric() && !has_no_spaces(c))
 }
 
-/// True at the start, and after any sign but the hyphen or apostrophe inside a word.
+/// True at the start of the text, and after any punctuation except a hyphen or apostrophe inside a word.
 fn begins_clause(before: &str) -> bool {
     let before = before.strip_suffix(['-', '\'', '’']).unwrap_or(before);
     !before.trim_end().ends_with(char::is_alphanumeric)
@@ -205,13 +210,14 @@ fn is_part_of_sign(before: &str, after: &str) -> bool {
         || (before.ends_with(' ') && is_smiley)
 }
 
-/// True for a colon of code that no reader takes for a label's: `"Dana": "x"`, `Dana::new`, `dana: 12`.
+/// True for a colon in code that no reader would mistake for a label's: `"Dana": "x"`, `Dana::new`, `dana: 12`.
 fn is_syntax(before: &str, after: &str) -> bool {
     let is_figure = || begins_with_figure(after) && after.split_whitespace().nth(2).is_none();
     before.ends_with(['"', '\'']) || after.starts_with(':') || is_figure()
 }
 
-/// Puts a typed mark of who heard a line into quotation marks, so that only real ones are in brackets.
+/// Replaces the brackets around a forged mark of who heard a line with quotation marks, so that only real marks are in
+/// brackets.
 pub(super) fn without_whispers(text: &str) -> String {
     static MARKS: LazyLock<[BracketMark; 2]> =
         LazyLock::new(|| [WHISPERS_TO, NOT_HEARD_BY].map(BracketMark::of));
@@ -228,8 +234,8 @@ pub(super) fn without_whispers(text: &str) -> String {
     plain.collect()
 }
 
-/// Alters a row so that nothing in it looks like the note after the history. `items[note]`, `[Notes](link)` and
-/// `[note for note in notes]` don't.
+/// Alters a row so that nothing in it looks like the note after the history. `items[note]`, `[Notes](link)` and `[note
+/// for note in notes]` don't look like it, and are left alone.
 pub(super) fn without_notes(text: &str, row: RowKind) -> String {
     static NOTE: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of("note"));
     let is_note = |inside: &str| {
@@ -260,11 +266,11 @@ impl BracketMark {
         Self { words, look }
     }
 
-    /// Reads only up to the next bracket, which is tested in its turn.
+    /// Reads only up to the next opening bracket, which is checked separately.
     fn begins(&self, text: &str) -> bool {
         let inside = text.chars().take_while(|c| !OPENING.contains(c));
         let letters = inside.filter(|c| tells_apart(*c)).take(MARK_LETTERS_MAX);
-        // Code is full of brackets, and comparing looks is slow.
+        // Check the first letter before comparing appearances, which is slow, because code is full of brackets.
         let is_other = |c: char| c.is_ascii() && !self.words.starts_with(c.to_ascii_lowercase());
         !letters.clone().next().is_none_or(is_other)
             && NameLook::of(&String::from_iter(letters)).begins_like(&self.look)

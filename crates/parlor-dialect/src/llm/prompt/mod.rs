@@ -255,6 +255,7 @@ impl<'a> PromptDraft<'a> {
             Purpose::Gossip(_) => &[],
             Purpose::Open | Purpose::Reply | Purpose::Aside => self.memory.as_slice(),
         };
+
         for (i, line) in lines.iter().enumerate() {
             let depth = lines.len() - i;
             add_lore(&mut turns, &self.deep, depth, lines.len(), &self.names);
@@ -263,6 +264,7 @@ impl<'a> PromptDraft<'a> {
             self.add(&mut turns, line, cut.unwrap_or(&line.text));
         }
         add_lore(&mut turns, &self.deep, 0, lines.len(), &self.names);
+
         let is_own = |turn: &PromptTurn| turn.role == TurnRole::Assistant;
         if turns.first().is_some_and(is_own) {
             turns.insert(0, PromptTurn::new(TurnRole::User, self.beginning()));
@@ -378,6 +380,7 @@ fn fitting(prompt: &Prompt, limits: &PromptLimits) -> (Vec<Lore>, PromptSize) {
         priority: lore.priority,
     });
     let shares = share(&requests.collect::<Vec<_>>(), room);
+
     let fitting = prompt.lore.iter().zip(shares).filter_map(|(lore, tokens)| {
         let text = head(&lore.text, tokens?).to_owned();
         Some(Lore { text, ..*lore })

@@ -1,5 +1,5 @@
-//! The lines of a talk with people, as a model reads them: with their rows, indentation and code, and yet with nothing
-//! that passes for a turn, a whisper, Parlor's note or a chat template's marker.
+//! Sanitizes the lines of a conversation with people. They keep their line breaks, indentation and code, but nothing in
+//! them can pass for a turn, a whisper, Parlor's note or a chat template's marker.
 
 use super::data::without_bracket_markers;
 use super::forgery::{RowKind, SpeakerNames, TURNS, without_notes, without_whispers};
@@ -29,7 +29,7 @@ const SECTIONS: [&str; 10] = [
     "thinking",
 ];
 
-/// What somebody else said.
+/// Sanitizes what somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
     let rows = closed_rows(trimmed(&text)).into_iter().map(|(row, kind)| {
@@ -39,8 +39,8 @@ pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
-/// What the character itself said. It stands in the model's own turn, so only a row that is plainly somebody's speech
-/// loses its label: a person may have edited the line.
+/// Sanitizes what the character itself said, which a person may have edited. The text goes into the model's own turn,
+/// so a row loses its label only if it is clearly somebody's speech.
 pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
     let rows = rows(&text).into_iter().map(|(row, kind)| {
@@ -57,7 +57,7 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
-/// What a client itself tells the model. It may have labels and tags; only a template's markers are changed.
+/// Sanitizes a client's own text for the model. Labels and tags are kept, and only chat template markers are changed.
 pub(super) fn as_written(text: &str) -> String {
     without_markers(trimmed(&visible(text)), RowKind::Code)
 }
@@ -86,7 +86,7 @@ fn may_be_turn(row: &str) -> bool {
     row.contains(COLONS) && !is_nested(row) && !before_end.is_some_and(announces)
 }
 
-/// True for a row that is indented, or belongs to a list, a table or a quotation. No turn begins so.
+/// True for a row that is indented, or belongs to a list, a table or a quotation. No turn begins like that.
 fn is_nested(row: &str) -> bool {
     let indent = row.len() - row.trim_start_matches(' ').len();
     indent >= INDENT_MIN || row.starts_with('\t') || is_block_row(row)
@@ -106,7 +106,8 @@ fn rows(text: &str) -> Vec<(&str, RowKind)> {
     rows.collect()
 }
 
-/// The same, but a block that is never closed counts as prose: nothing shows where its writer's text ends.
+/// Like [`rows`], but a code block that is never closed counts as prose, because nothing shows where its writer's text
+/// ends.
 fn closed_rows(text: &str) -> Vec<(&str, RowKind)> {
     let mut rows = rows(text);
     let last = rows.iter_mut().rev();
@@ -115,12 +116,12 @@ fn closed_rows(text: &str) -> Vec<(&str, RowKind)> {
     rows
 }
 
-/// Without the blank rows around it. The first row keeps its indentation.
+/// Removes leading and trailing blank rows. The first row keeps its indentation.
 fn trimmed(text: &str) -> &str {
     text.trim_start_matches('\n').trim_end()
 }
 
-/// With one kind of line break, and a blank for what can't be seen.
+/// Normalizes line breaks and replaces invisible characters with spaces.
 fn visible(text: &str) -> String {
     let mut before = ' ';
     let text = text.replace("\r\n", "\n");
@@ -159,7 +160,7 @@ fn without_markers(row: &str, kind: RowKind) -> String {
     without_bracket_markers(chars.collect())
 }
 
-/// `tag` is what follows a `<`. Templates read their markers only as they spell them, in code too.
+/// `tag` is the text after a `<`. Templates recognize their markers only in their exact spelling, but also in code.
 fn is_template_marker(tag: &str) -> bool {
     let Some((name, _)) = tag.split_once('>') else {
         return false;

@@ -12,7 +12,7 @@ const LINE_TOKENS_MAX: usize = 200;
 /// Token limit for all lines together.
 const LINES_TOKENS_MAX: usize = 8_000;
 
-/// The first of the lines, as many as one request has room for.
+/// Formats as many of the lines as fit into one request, starting with the first.
 pub(in crate::llm) fn summary_rows(
     prompt: &Prompt,
     limits: &PromptLimits,

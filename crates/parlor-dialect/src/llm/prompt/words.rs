@@ -1,4 +1,4 @@
-//! Numbers in words: a model makes more of "you are furious" than of -0.8.
+//! Describes numbers in words, because a model understands "you are furious" better than -0.8.
 
 use chrono::{DateTime, NaiveDate, NaiveTime, Utc};
 use std::collections::BTreeMap;
@@ -120,7 +120,7 @@ mod tests {
     use chrono::TimeDelta;
 
     #[test]
-    fn how_long_ago_is_told_in_the_largest_unit_that_fits() {
+    fn elapsed_time_is_given_in_the_largest_unit_that_fits() {
         let now = DateTime::from_timestamp(1_800_000_000, 0).unwrap();
         let told = |seconds| ago(now - TimeDelta::seconds(seconds), now);
         for (seconds, words) in [
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn only_remarkable_traits_are_told() {
+    fn only_notable_traits_are_described() {
         let of = |pairs: &[(&str, f64)]| {
             traits(&pairs.iter().map(|(n, v)| ((*n).to_owned(), *v)).collect())
         };

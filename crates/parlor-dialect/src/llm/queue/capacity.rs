@@ -1,22 +1,23 @@
-//! How many requests a server works on at once. Few servers tell, and all accept more than that, so it is read from
-//! when their replies arrive.
+//! Estimates how many requests a server works on at once. Few servers report this, and all of them accept more requests
+//! than that, so it is inferred from when their replies arrive.
 
 use std::collections::VecDeque;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// A server whose calls take less is tried with more of them, since a person would hardly notice one too many.
+/// If a server's calls take less than this, extra calls are sent as trials, since a person would hardly notice the
+/// delay from one too many.
 const QUICK: Duration = Duration::from_secs(2);
 const TRIED_AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 pub(super) struct ServerCapacity {
-    /// The most requests that it was seen to work on at once.
+    /// The largest number of requests that the server has been seen to work on at once.
     seen: usize,
-    /// How many requests may still be sent beyond that, and when they were granted.
+    /// How many trial requests may still be sent beyond that number. `granted_at` is when these were granted.
     trials: usize,
     granted_at: Instant,
     is_quick: bool,
-    /// The least time that a reply took to begin.
+    /// The shortest time that any reply has taken to begin.
     shortest_wait: Duration,
     /// When the latest replies ended.
     ends: VecDeque<Instant>,
@@ -38,7 +39,7 @@ impl ServerCapacity {
         self.seen == 1
     }
 
-    /// Whether one more request may join those `under_way`. It may use up a trial.
+    /// Returns whether one more request may be sent in addition to those `under_way`. This may use up a trial.
     pub(super) fn admit(&mut self, under_way: usize, now: Instant) -> bool {
         if under_way < self.seen {
             return true;
@@ -47,17 +48,19 @@ impl ServerCapacity {
             self.trials = self.seen;
             self.granted_at = now;
         }
+
         let is_trial = self.is_quick && self.trials > 0 && under_way < 2 * self.seen;
         self.trials -= usize::from(is_trial);
         is_trial
     }
 
-    /// A reply has begun, so that `writing` are arriving now.
+    /// Records that a reply has begun. `writing` is the number of replies that are now arriving.
     pub(super) fn began(&mut self, sent_at: Instant, writing: usize, now: Instant) {
         let wait = now - sent_at;
         self.shortest_wait = self.shortest_wait.min(wait);
-        // It was already worked on when those ended that have only just ended. After a long wait that proves nothing:
-        // a prompt that is cached begins at once when its turn has come.
+
+        // If other replies ended only a moment ago, the server was already working on this one at the time. That
+        // doesn't follow after a long wait, because the reply to a cached prompt begins as soon as its turn comes.
         let is_just_over = |end: &&Instant| wait < QUICK && now - **end < self.shortest_wait / 2;
         let at_once = writing + self.ends.iter().rev().take_while(is_just_over).count();
         if at_once > self.seen {

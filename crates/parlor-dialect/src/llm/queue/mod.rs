@@ -1,7 +1,7 @@
-//! The queue of one provider: who is asked next, and how many at once.
+//! The queue of one provider, which decides which call is sent next and how many run at once.
 //!
-//! A request that has been sent can't be overtaken. So what nobody waits for is held back here until the server has
-//! room for it, and a person finds no queue there.
+//! A request that has been sent can't be overtaken. So background calls are held here until the server has room for
+//! them, and a person's call does not have to queue at the server.
 
 mod capacity;
 mod rate;
@@ -16,10 +16,10 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
-/// How long a server's only slot is kept free after a person's call. Often another follows: a second attempt, or the
-/// next character of a room.
+/// How long a server's only slot is kept free after a person's call. Another call often follows, such as a retry or the
+/// next character in a room.
 const KEPT_FREE_MAX: Duration = Duration::from_secs(2);
-/// A call that a rate limit would hold back for longer fails, so that its fallback speaks.
+/// A call fails, and its fallback speaks, if a rate limit would delay it for longer than this.
 const PAUSE_WAITED_MAX: Duration = Duration::from_secs(150);
 
 pub(super) struct CallQueue(Mutex<QueueState>);
@@ -31,7 +31,7 @@ struct QueueState {
     rate: RateLimitPause,
     kept_free_until: Instant,
     last_number: u64,
-    /// Only the first is ever woken, and wakes the next when it leaves.
+    /// The waiting calls. Only the first is ever woken, and it wakes the next when it leaves.
     waiting: BTreeMap<(CallRank, u64), Arc<Notify>>,
     /// In the order in which they were sent.
     sent: BTreeMap<u64, CallUnderWay>,
@@ -39,7 +39,7 @@ struct QueueState {
 
 struct CallUnderWay {
     has_begun: bool,
-    /// When it was sent, or an earlier call last made way for it.
+    /// When the call was sent, or when an earlier call last finished ahead of it.
     due_since: Instant,
 }
 
@@ -50,7 +50,7 @@ enum QueueTurn {
 }
 
 impl CallQueue {
-    /// With `measures`, calls that nobody waits for get only the slots that the server is seen to have.
+    /// With `measures`, background calls get only as many slots as the server has been seen to have.
     pub(super) fn new(slots: usize, measures: bool) -> Self {
         let now = Instant::now();
         Self(Mutex::new(QueueState {
@@ -64,7 +64,7 @@ impl CallQueue {
         }))
     }
 
-    /// Waits for a slot. Fails with the time that a rate limit still lasts, if that is too long to wait.
+    /// Waits for a slot. If a rate limit lasts too long to wait for, fails with its remaining time.
     pub(super) async fn enter(&self, rank: CallRank) -> Result<CallSlot<'_>, Duration> {
         let place = QueuePlace::take(self, rank);
         loop {
@@ -92,7 +92,7 @@ impl CallQueue {
         }
     }
 
-    /// True if a world's own life may be what has used up a rate limit.
+    /// True if a world's background calls may have used up a rate limit.
     pub(super) fn has_served_world(&self) -> bool {
         self.0.lock().rate.has_served_world(Instant::now())
     }
@@ -113,10 +113,12 @@ impl QueueState {
         if rank == CallRank::Person {
             return QueueTurn::Now;
         }
+
         let from = self.rate.until(rank).max(self.kept_free_until);
         if from > now {
             return QueueTurn::At(from);
         }
+
         let capacity = self.capacity.as_mut();
         if capacity.is_none_or(|capacity| capacity.admit(under_way, now)) {
             QueueTurn::Now
@@ -147,7 +149,7 @@ impl QueueState {
     }
 }
 
-/// A place among the waiting, until it is dropped.
+/// A place in the queue, which is given up when it is dropped.
 struct QueuePlace<'a> {
     queue: &'a CallQueue,
     key: (CallRank, u64),
@@ -195,13 +197,15 @@ impl CallSlot<'_> {
         state.wake_first();
     }
 
-    /// Notes that the provider has refused the request as one too many. `first_pause` is for one that names no time.
+    /// Records that the provider has rate-limited the request. `first_pause` is the initial pause if the provider
+    /// specifies none.
     pub(super) fn limited(&self, retry_after: Option<Duration>, first_pause: Duration) {
         let rate = &mut self.queue.0.lock().rate;
         rate.limited(retry_after, first_pause, Instant::now());
     }
 
-    /// Since when the server could have worked on this request. Before that it may have been busy with earlier ones.
+    /// Returns the time from which the server could have worked on this request. Before that, it may have been busy
+    /// with earlier ones.
     pub(super) fn due_since(&self) -> Instant {
         let state = self.queue.0.lock();
         let Some(call) = state.sent.get(&self.number) else {
@@ -214,7 +218,7 @@ impl CallSlot<'_> {
         call.due_since
     }
 
-    /// Resolves when the server has had `limit` for this request.
+    /// Completes when the server has had the time `limit` to work on this request.
     pub(super) async fn outlasts(&self, limit: Duration) {
         let mut end = self.sent_at + limit;
         loop {
@@ -242,6 +246,7 @@ impl Drop for CallSlot<'_> {
                 capacity.ended(self.sent_at, now);
             }
         }
+
         if self.rank == CallRank::Person && state.has_one_slot() {
             state.kept_free_until = now + (now - self.sent_at).min(KEPT_FREE_MAX);
         }

@@ -1,5 +1,5 @@
-//! What follows from a provider's rate limit: all but people's calls pause, and while people are about, the worlds'
-//! own life then keeps to half of the rate that was granted.
+//! The response to a provider's rate limit. All calls except people's are paused. After that, while people are active,
+//! the worlds' background calls use at most half of the rate that the provider had granted.
 
 use crate::llm::model::CallRank;
 use std::collections::VecDeque;
@@ -8,9 +8,9 @@ use tokio::time::Instant;
 
 /// Providers count requests by the minute.
 const MINUTE: Duration = Duration::from_secs(60);
-/// How long people count as about after a call, and how long a limit is kept to.
+/// How long people count as active after a call, and how long a rate limit stays in effect.
 const HEEDED_FOR: Duration = Duration::from_secs(600);
-/// Longer than a person's call waits between two attempts.
+/// The worlds' calls resume this long after the others. It is longer than a person's call waits between two attempts.
 const HEAD_START: Duration = Duration::from_secs(15);
 const APART_MAX: Duration = Duration::from_secs(30);
 
@@ -18,7 +18,7 @@ pub(super) struct RateLimitPause {
     paused_until: Instant,
     /// The last pause, if nothing was answered since.
     last_pause: Duration,
-    /// The time between two calls of the worlds, and until when it holds.
+    /// The minimum interval between two background calls of the worlds. It applies until `apart_until`.
     apart: Duration,
     apart_until: Instant,
     people_until: Instant,
@@ -40,7 +40,7 @@ impl RateLimitPause {
         }
     }
 
-    /// When a call that nobody waits for may be sent.
+    /// Returns the earliest time at which a background call of this rank may be sent.
     pub(super) fn until(&self, rank: CallRank) -> Instant {
         let heeded_until = self.apart_until.min(self.people_until);
         match self.world_sent_at {
@@ -73,6 +73,7 @@ impl RateLimitPause {
         }
         let pause = asked.unwrap_or(self.last_pause);
         self.paused_until = self.paused_until.max(now + pause);
+
         let granted = u32::try_from(self.answers.len()).unwrap_or(u32::MAX);
         self.apart = (2 * MINUTE / granted.max(1)).min(APART_MAX);
         self.apart_until = now + HEEDED_FOR;

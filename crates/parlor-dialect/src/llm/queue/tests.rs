@@ -66,7 +66,7 @@ async fn a_person_waits_for_one_call_at_most() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn waiting_behind_other_people_is_no_part_of_a_timeout() {
+async fn waiting_behind_other_people_does_not_count_towards_the_timeout() {
     let server = BusyServer::new(1, 60 * SECOND);
     let waits = join_all([Person; 6].map(|rank| server.ask(rank))).await;
     assert_eq!(waits[5], 600 * SECOND);

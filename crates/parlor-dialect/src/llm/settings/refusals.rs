@@ -1,18 +1,18 @@
-//! What a provider has refused, kept apart by what was asked of it.
+//! Remembers what a provider has refused, separately for each profile of request.
 //!
-//! An error seldom tells whether it is about a setting, its value, or two settings together. So a refusal holds only
-//! for requests with the very same wishes, and one client or character changes nothing for the others.
+//! An error rarely says whether it is about a setting, its value, or a combination of two settings. So a refusal
+//! applies only to requests with exactly the same profile, and one client or character can't affect the others.
 
 use super::RequestSetting;
 use crate::llm::model::ModelRequest;
 use parlor_model::Sampling;
 use std::collections::{BTreeSet, VecDeque};
 
-/// Beyond this many the oldest are forgotten, which costs them one more refused request.
-const WISHES_MAX: usize = 256;
+/// Beyond this many profiles the oldest are forgotten, which costs each of them one more refused request.
+const PROFILES_MAX: usize = 256;
 
 #[derive(Debug, PartialEq)]
-struct RequestWishes {
+struct RequestProfile {
     is_from_client: bool,
     has_tools: bool,
     sampling: Sampling,
@@ -20,7 +20,7 @@ struct RequestWishes {
     reasoning_effort: Option<String>,
 }
 
-impl RequestWishes {
+impl RequestProfile {
     fn of(request: &ModelRequest) -> Self {
         Self {
             is_from_client: request.is_from_client,
@@ -41,12 +41,12 @@ pub(super) struct RefusedParts {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct RefusalsByWishes(VecDeque<(RequestWishes, RefusedParts)>);
+pub(super) struct RefusalsByProfile(VecDeque<(RequestProfile, RefusedParts)>);
 
-impl RefusalsByWishes {
+impl RefusalsByProfile {
     fn place(&self, request: &ModelRequest) -> Option<usize> {
-        let wishes = RequestWishes::of(request);
-        self.0.iter().position(|(known, _)| *known == wishes)
+        let profile = RequestProfile::of(request);
+        self.0.iter().position(|(known, _)| *known == profile)
     }
 
     pub(super) fn of(&self, request: &ModelRequest) -> RefusedParts {
@@ -56,9 +56,9 @@ impl RefusalsByWishes {
 
     pub(super) fn entry(&mut self, request: &ModelRequest) -> &mut RefusedParts {
         let place = self.place(request).unwrap_or_else(|| {
-            self.0.truncate(WISHES_MAX - 1);
+            self.0.truncate(PROFILES_MAX - 1);
             self.0
-                .push_front((RequestWishes::of(request), RefusedParts::default()));
+                .push_front((RequestProfile::of(request), RefusedParts::default()));
             0
         });
         &mut self.0[place].1
@@ -72,7 +72,7 @@ impl RefusalsByWishes {
 
     /// The settings that were refused in any request of Parlor's own.
     pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
-        let own = self.0.iter().filter(|(wishes, _)| !wishes.is_from_client);
+        let own = self.0.iter().filter(|(profile, _)| !profile.is_from_client);
         own.flat_map(|(_, refused)| &refused.settings)
             .copied()
             .collect()

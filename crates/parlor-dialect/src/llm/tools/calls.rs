@@ -1,13 +1,13 @@
-//! The calls in a reply, whole or streamed.
+//! Reads the tool calls in a reply, whether it is streamed or not.
 //!
-//! They are read here and not by the library, which loses or doubles them where a compatible server leaves out their
-//! `index`, repeats it, or begins at 1.
+//! The client library is not used for this, because it loses or duplicates calls when a compatible server omits their
+//! `index`, repeats it, or starts counting at 1.
 
 use super::reasoning::CallReasoning;
 use parlor_model::client::{ReplyForm, ToolCall};
 use serde_json::{Map, Value};
 
-/// Every frame that has to do with a call or its reasoning holds one of these.
+/// Every frame that concerns a call or its reasoning contains one of these strings.
 const MARKS: [&str; 7] = [
     "\"reasoning_",
     "thinking\"",
@@ -17,13 +17,13 @@ const MARKS: [&str; 7] = [
     "\"partial_json\"",
     "\"functionCall\"",
 ];
-/// What a call counts for besides its texts, so that empty ones can't pile up.
+/// The bytes that a call counts for in addition to its texts, so that empty calls can't pile up without limit.
 const CALL_BYTES: usize = 64;
 
-/// Puts calls together from the frames of any provider.
+/// Assembles tool calls from the frames of any provider.
 #[derive(Debug, Default)]
 pub(in crate::llm) struct CallReader {
-    /// Each with the index under which further pieces of it come.
+    /// The calls so far, each with the index under which its further pieces arrive.
     calls: Vec<(Option<u64>, ToolCall)>,
     reasoning: CallReasoning,
     calls_max: usize,
@@ -34,7 +34,8 @@ impl CallReader {
     pub(in crate::llm) fn new(form: &ReplyForm) -> Self {
         let calls_max = match form.parallel_calls {
             _ if !form.may_call() => 0,
-            // Gemini and Ollama can't be held to one call. The model makes the next when it has this one's result.
+            // Gemini and Ollama can't be limited to one call, so the others are dropped. The model makes the next call
+            // once it has the result of the first.
             Some(false) => 1,
             _ => usize::MAX,
         };
@@ -44,7 +45,7 @@ impl CallReader {
         }
     }
 
-    /// Reads a frame of a stream, if it has to do with a call.
+    /// Reads a frame of a stream, if it concerns a call.
     pub(in crate::llm) fn see(&mut self, frame: &str) {
         if self.calls_max > 0 && MARKS.iter().any(|mark| frame.contains(mark)) {
             self.read(&serde_json::from_str(frame).unwrap_or_default());
@@ -61,14 +62,16 @@ impl CallReader {
                 .into_iter()
                 .flatten()
         };
+
         let listed =
             items("/choices/0/delta/tool_calls").chain(items("/choices/0/message/tool_calls"));
         for piece in listed {
             self.read_function(piece);
         }
+
         for block in items("/content").chain(reply.get("content_block")) {
             if block["type"] == "tool_use" {
-                // In a stream the input is empty, and comes in pieces.
+                // In a stream, the input is empty here and follows in pieces.
                 let input =
                     Some(&block["input"]).filter(|input| **input != Value::Object(Map::new()));
                 self.begin(reply["index"].as_u64(), block, &block["name"], input);
@@ -77,6 +80,7 @@ impl CallReader {
         if let Some(piece) = reply["delta"]["partial_json"].as_str() {
             self.extend(reply["index"].as_u64(), piece);
         }
+
         for part in items("/candidates/0/content/parts") {
             if let Some(called) = part.get("functionCall") {
                 let call = self.begin(None, called, &called["name"], called.get("args"));
@@ -95,12 +99,14 @@ impl CallReader {
             "" => index.is_none() && !name.is_empty(),
             id => id != call.id && !name.is_empty(),
         });
+
         if is_new {
             self.begin(index, piece, &function["name"], None);
         } else if let Some(call) = self.latest(index).filter(|call| call.name.is_empty()) {
             name.clone_into(&mut call.name);
         }
         self.extend(index, &json_text(&function["arguments"]));
+
         if let Some(call) = self.latest(index) {
             let mut reasoning = CallReasoning::default();
             reasoning.extra = piece
@@ -131,7 +137,7 @@ impl CallReader {
             .take(self.calls_max)
     }
 
-    /// The same, for the client. The first carries the reasoning of all.
+    /// Returns the calls in the form for the client. The first call carries the reasoning for all of them.
     pub(in crate::llm) fn finished(&self) -> Vec<ToolCall> {
         let mut calls: Vec<_> = self.calls().cloned().collect();
         for call in calls
@@ -140,6 +146,7 @@ impl CallReader {
         {
             "{}".clone_into(&mut call.arguments);
         }
+
         if let Some(first) = calls.first_mut() {
             let mut reasoning = self.reasoning.clone();
             reasoning.extra = CallReasoning::of(first).and_then(|own| own.extra);
@@ -200,7 +207,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn calls_are_put_together_however_a_server_numbers_their_pieces() {
+    fn calls_are_assembled_however_a_server_numbers_their_pieces() {
         let piece = |index: Option<u64>, id: &str, name: &str, arguments: &str| json!({ "index": index, "id": id, "function": { "name": name, "arguments": arguments } });
         let in_turn = |first, second| {
             [

@@ -7,7 +7,7 @@ use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
 use parlor_model::client::{ToolCall, ToolUse};
 use serde_json::{Value, json};
 
-/// A turn with calls, and its results, in the library's types.
+/// Converts a turn with tool calls, and their results, to the library's types.
 pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) -> [ChatMessage; 2] {
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
         let signature = call.signature.clone();
@@ -24,6 +24,7 @@ pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) ->
         let result = ToolResponse::new(id(call, provider), result);
         ContentPart::ToolResponse(result.with_fn_name(&call.name))
     });
+
     let said = words(turn).map(|text| ContentPart::Text(text.to_owned()));
     let said: Vec<_> = said.into_iter().chain(calls).collect();
     [
@@ -32,12 +33,13 @@ pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) ->
     ]
 }
 
-/// Writes the messages of a request whose calls have reasoning, which the library would drop.
+/// Writes the request's messages directly if its calls carry reasoning, which the library would drop.
 pub(in crate::llm) fn add_rounds(body: &mut Value, request: &ModelRequest, provider: Provider) {
     let has_reasoning = request.turns.iter().flat_map(reasoning_of).next().is_some();
     if !has_reasoning || provider == Provider::Gemini {
         return;
     }
+
     let mut messages = Vec::new();
     if provider == Provider::OpenAi && !request.system.is_empty() {
         messages.push(json!({ "role": "system", "content": request.system }));
@@ -63,6 +65,7 @@ pub(in crate::llm) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec
     if provider == Provider::Anthropic {
         return anthropic_messages(turn);
     }
+
     let is_ollama = provider == Provider::Ollama;
     let calls = turn.uses.iter().map(|ToolUse { call, .. }| {
         let mut function = json!({ "name": call.name, "arguments": arguments(call) });
@@ -75,11 +78,13 @@ pub(in crate::llm) fn raw_messages(turn: &PromptTurn, provider: Provider) -> Vec
         }
         written
     });
+
     let calls = Vec::from_iter(calls);
     let mut said = json!({ "role": "assistant", "content": turn.text, "tool_calls": calls });
     for reasoning in reasoning_of(turn) {
         reasoning.add_to(&mut said);
     }
+
     let results = turn.uses.iter().map(|ToolUse { call, result }| {
         let mut message = json!({ "role": "tool", "tool_call_id": call.id, "content": result });
         if is_ollama {
@@ -106,12 +111,12 @@ fn anthropic_messages(turn: &PromptTurn) -> Vec<Value> {
     ]
 }
 
-/// Providers refuse a part without words.
+/// Returns the turn's text unless it is blank, because providers reject an empty text part.
 fn words(turn: &PromptTurn) -> Option<&str> {
     Some(turn.text.as_str()).filter(|text| !text.trim().is_empty())
 }
 
-/// Anthropic allows few signs in an id, and this one may be another provider's.
+/// Anthropic allows few characters in an id, and this id may come from another provider.
 fn id(call: &ToolCall, provider: Provider) -> String {
     let is_foreign = |c: char| !c.is_ascii_alphanumeric() && c != '-';
     match provider {
@@ -120,7 +125,7 @@ fn id(call: &ToolCall, provider: Provider) -> String {
     }
 }
 
-/// Providers take only an object. What a model has written in its place is shown to it inside one.
+/// Providers accept only an object as arguments. Anything else that a model has written is wrapped in one.
 fn arguments(call: &ToolCall) -> Value {
     match serde_json::from_str(&call.arguments) {
         Ok(object @ Value::Object(_)) => object,

@@ -1,6 +1,8 @@
-//! A client's tools and format, as each provider takes them. Parlor runs no tool: calls go back to the client.
+//! Converts a client's tools and reply format for each provider. Parlor never runs a tool: calls are returned to the
+//! client.
 //!
-//! Unlike a [`super::settings::RequestSetting`], none of this is ever left out. If it is refused, the client is told.
+//! Unlike a [`super::settings::RequestSetting`], none of this is ever omitted. If the provider refuses it, the client
+//! gets an error.
 
 mod calls;
 mod history;
@@ -18,7 +20,7 @@ use parlor_model::{Prompt, TokenCount, Utterance};
 use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
 
-/// How the words begin with which providers speak of tools and formats.
+/// Prefixes of the words that providers use for tools and formats in their errors.
 const FORM_STEMS: [&str; 9] = [
     "tool",
     "function",
@@ -31,7 +33,7 @@ const FORM_STEMS: [&str; 9] = [
     "responseschema",
 ];
 
-/// Not every server enforces a required call, and none says so.
+/// True if a required call is missing. Not every server enforces a required call, and none reports that it doesn't.
 pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool {
     form.must_call()
         && !reply
@@ -39,9 +41,10 @@ pub(super) fn lacks_required_call(form: &ReplyForm, reply: &CallReader) -> bool 
             .any(|call| offer::is_allowed(form, &call.name))
 }
 
-/// A failure that is about the tools or the format of `request` is a bad request, whatever its status. Nothing about
-/// the model is learned from it: it can quote the client's own words, such as a parameter named "temperature".
-pub(super) fn as_meant(mut failure: RequestFailure, request: &ModelRequest) -> RequestFailure {
+/// Reclassifies a failure that is about the tools or the format of `request` as a bad request, whatever its status.
+/// Nothing is learned about the model from such a failure, because it may quote the client's own words, such as a
+/// parameter named "temperature".
+pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) -> RequestFailure {
     use ModelFault::{BadRequest, ServerError, UnknownModel};
     let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
     let said = match &failure.clue {
@@ -65,7 +68,7 @@ fn speaks_of_form(said: &str) -> bool {
     words.any(|word| FORM_STEMS.iter().any(|stem| word.starts_with(stem)))
 }
 
-/// What `error` says about a client's request, if a client asks.
+/// Returns what `error` says about a client's request, or `None` if the prompt is not a client's.
 pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObjection> {
     let client = prompt.client()?;
     let mut interludes = client.interludes.iter();
@@ -81,7 +84,7 @@ pub(super) fn objection(error: &ModelError, prompt: &Prompt) -> Option<ModelObje
     }
 }
 
-/// To a client, a reply that a filter has withheld is an answer: one without words, which took tokens all the same.
+/// For a client, a reply that a filter has withheld counts as an answer. It has no text, but it did use tokens.
 pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<Utterance> {
     (error.objection() == Some(ModelObjection::Filtered)).then(|| Utterance {
         is_filtered: true,
@@ -90,7 +93,7 @@ pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<U
     })
 }
 
-/// True if the client must get `error` itself, and no scripted line in its place.
+/// True if the client must receive `error` itself instead of a scripted line.
 pub(crate) fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
     use ModelObjection::{Form, TooLong};
     matches!(error.objection(), Some(Form | TooLong))

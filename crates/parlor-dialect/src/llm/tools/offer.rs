@@ -1,7 +1,7 @@
 //! The tools and the format in a request.
 //!
-//! Tools are written here and not by the library, which rewrites their schemas and takes some names, such as
-//! `web_search`, for the provider's own tools.
+//! The client library is not used for tools, because it rewrites their schemas and mistakes some names, such as
+//! `web_search`, for the provider's built-in tools.
 
 use crate::llm::spec::Provider;
 use genai::chat::{ChatResponseFormat, JsonSchemaDialect, JsonSpec, sanitize_json_schema};
@@ -22,6 +22,7 @@ pub(in crate::llm) fn add_form(
             Provider::Ollama => ollama_tools(body, form),
         }
     }
+
     match (provider, form.json.as_ref()?) {
         (Provider::OpenAi, WantedJson::Object) => {
             body["response_format"] = json!({ "type": "json_object" });
@@ -50,7 +51,8 @@ pub(super) fn is_allowed(form: &ReplyForm, tool: &str) -> bool {
     !matches!(&form.tool_choice, Some(ToolChoice::Named(name)) if name != tool)
 }
 
-/// A tool that is named is offered alone, because llama.cpp, LM Studio and Ollama take no name as a choice.
+/// If the tool choice names a tool, only that tool is offered, because llama.cpp, LM Studio and Ollama don't accept a
+/// name as the choice.
 fn allowed_functions(form: &ReplyForm) -> Value {
     let allowed = form
         .tools
@@ -77,7 +79,7 @@ fn anthropic_tools(body: &mut Value, form: &ReplyForm) {
     let tools = form.tools.iter().map(|tool| {
         let strict = tool.strict.filter(|strict| *strict);
         let mut schema = tool.parameters.clone().unwrap_or_else(|| json!({}));
-        // OpenAI takes `{}` for a tool without parameters.
+        // OpenAI accepts `{}` for a tool without parameters, so a client may have omitted the type.
         if let Some(fields) = schema.as_object_mut() {
             fields.entry("type").or_insert(json!("object"));
         }
@@ -90,6 +92,7 @@ fn anthropic_tools(body: &mut Value, form: &ReplyForm) {
         }))
     });
     body["tools"] = tools.collect();
+
     let is_serial = form.parallel_calls == Some(false);
     let mut choice = match &form.tool_choice {
         None if !is_serial => return,
@@ -112,6 +115,7 @@ fn gemini_tools(body: &mut Value, form: &ReplyForm) {
         }))
     });
     body["tools"] = json!([{ "functionDeclarations": Vec::from_iter(tools) }]);
+
     let config = match &form.tool_choice {
         None => return,
         Some(ToolChoice::Auto) => json!({ "mode": "AUTO" }),
@@ -122,7 +126,7 @@ fn gemini_tools(body: &mut Value, form: &ReplyForm) {
     body["toolConfig"] = json!({ "functionCallingConfig": config });
 }
 
-/// Ollama takes no choice, so it is offered only the tools that it may call.
+/// Ollama does not support a tool choice, so it is offered only the tools that it may call.
 fn ollama_tools(body: &mut Value, form: &ReplyForm) {
     if form.may_call() {
         body["tools"] = allowed_functions(form);

@@ -1,11 +1,11 @@
-//! The reasoning that led to a call. Many providers refuse the call's result unless it comes back, unchanged and in
-//! their own fields. It travels to the client and back as the call's signature.
+//! The reasoning that led to a tool call. Many providers reject the call's result unless this reasoning is sent back
+//! unchanged and in their own fields. It travels to the client and back as the call's signature.
 
 use parlor_model::client::ToolCall;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-/// Fields of a message that hold plain reasoning: that of `DeepSeek` and llama.cpp, and that of Ollama.
+/// Message fields that hold plain reasoning: the one of `DeepSeek` and llama.cpp, and the one of Ollama.
 const TEXT_FIELDS: [&str; 2] = ["reasoning_content", "thinking"];
 /// Fields of a block that a stream sends in pieces.
 const GROWING_FIELDS: [&str; 4] = ["text", "summary", "thinking", "signature"];
@@ -21,13 +21,13 @@ pub(super) struct CallReasoning {
     /// Anthropic's blocks.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     blocks: Vec<Map<String, Value>>,
-    /// The `extra_content` of one call, at Gemini's compatible address.
+    /// The `extra_content` of one call, from Gemini's OpenAI-compatible endpoint.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) extra: Option<Value>,
 }
 
 impl CallReasoning {
-    /// `None` if the call has no signature, or Gemini's own.
+    /// Returns `None` if the call has no signature, or if the signature is Gemini's own.
     pub(super) fn of(call: &ToolCall) -> Option<Self> {
         serde_json::from_str(call.signature.as_ref()?).ok()
     }
@@ -47,6 +47,7 @@ impl CallReasoning {
                 self.add_text(field, piece);
             }
         }
+
         let is_streamed = choice.get("delta").is_some();
         for piece in objects(&message["reasoning_details"]) {
             match self.details.last_mut() {
@@ -54,6 +55,7 @@ impl CallReasoning {
                 _ => self.details.push(piece.clone()),
             }
         }
+
         let blocks = objects(&reply["content"]).chain(reply["content_block"].as_object());
         self.blocks
             .extend(blocks.filter(|block| is_thinking(block)).cloned());
@@ -70,7 +72,8 @@ impl CallReasoning {
         append(&mut self.texts, field, piece);
     }
 
-    /// For a message in OpenAI's or Ollama's format. A client can write any signature, so only known fields are set.
+    /// Adds the reasoning to a message in OpenAI's or Ollama's format. A client can send any signature, so only known
+    /// fields are set.
     pub(super) fn add_to(mut self, message: &mut Value) {
         for field in TEXT_FIELDS {
             if let Some(text) = self.texts.remove(field) {
@@ -102,7 +105,7 @@ fn is_thinking(block: &Map<String, Value>) -> bool {
     matches!(kind, Some("thinking" | "redacted_thinking"))
 }
 
-/// An encrypted block always comes whole.
+/// True if `piece` continues `block`. An encrypted block always arrives whole.
 fn continues(block: &Map<String, Value>, piece: &Map<String, Value>) -> bool {
     let is_same = |field| block.get(field) == piece.get(field);
     is_same("type") && is_same("index") && !piece.contains_key("data")

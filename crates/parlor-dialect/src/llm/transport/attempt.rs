@@ -1,4 +1,4 @@
-//! One request on its way to the provider, and the reading of its reply.
+//! Sends one request to the provider and reads its reply.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -24,9 +24,9 @@ use crate::llm::spec::Provider;
 use crate::llm::{ollama, tools, wire};
 
 const BROKE_OFF: &str = "sent an incomplete reply";
-/// More than the tokens of any text have on average.
+/// An upper bound on the average size of a token in any text.
 const TOKEN_BYTES_MAX: usize = 16;
-/// Slower than any model that can be talked to.
+/// An upper bound on the time per token of any model that is fast enough to talk to.
 const TOKEN_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// How the reading of a reply ended, if nothing failed.
@@ -35,7 +35,7 @@ enum ReplyEnd {
     Complete,
     /// The sink needs no more.
     Enough,
-    /// The connection was closed without the mark for the end.
+    /// The connection was closed without an end-of-stream marker.
     Closed,
 }
 
@@ -44,7 +44,7 @@ pub(super) struct ModelAttempt<'a> {
     plan: &'a RequestPlan<'a>,
     pub(super) errors: ErrorContext<'a>,
     slot: &'a CallSlot<'a>,
-    /// Reasoning within the text is held to the timeout, and that has not been checked yet.
+    /// The timeout applies to reasoning within the text, and that has not been checked yet.
     limits_reasoning: bool,
     /// The time that the call had left at the start.
     left: Duration,
@@ -72,7 +72,7 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// How long it may take in all. A stream also has timeouts for its first piece and between pieces.
+    /// The total time allowed for the attempt. A stream also has timeouts for its first piece and between pieces.
     pub(super) fn time_max(&self) -> Duration {
         if self.plan.has(RequestSetting::Stream) {
             self.left + TOKEN_TIME_MAX * self.plan.reply_tokens()
@@ -81,7 +81,7 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// Leaves the reply in `incoming`, and returns whether a limit of tokens has cut it.
+    /// Reads the reply into `incoming`, and returns whether a token limit has truncated it.
     pub(super) async fn run(
         &mut self,
         sink: Option<&mut dyn ReplySink>,
@@ -92,11 +92,13 @@ impl<'a> ModelAttempt<'a> {
         } else {
             (None, sink)
         };
+
         let ending = match streamed_to {
             sink if is_ollama => self.ask_ollama(sink).await,
             Some(sink) => self.stream(sink).await,
             None => self.ask().await,
         };
+
         let is_cut = self.judge(ending)?;
         if let Some(sink) = whole_to {
             // The reply is already complete, so a request to stop changes nothing.
@@ -114,6 +116,7 @@ impl<'a> ModelAttempt<'a> {
         let target = transport.plain.clone();
         let response = transport.genai.exec_chat(target, chat, Some(&options));
         let response = response.await;
+
         let body = match &response {
             Ok(response) => response.captured_raw_body.as_ref(),
             Err(genai::Error::ChatResponseGeneration { response_body, .. }) => {
@@ -127,6 +130,7 @@ impl<'a> ModelAttempt<'a> {
             let version = body["model"].as_str().or(body["modelVersion"].as_str());
             self.incoming.version = version.map(str::to_owned);
         }
+
         let response = response.map_err(|error| self.errors.fault(&error))?;
         let thought = response.reasoning_content.as_deref();
         self.incoming.add_thought(thought.unwrap_or_default());
@@ -144,12 +148,14 @@ impl<'a> ModelAttempt<'a> {
                 watch.lock().see(frame.data);
                 calls.lock().see(frame.data);
             });
+
         let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.streamed.clone();
         let response = transport
             .genai
             .exec_chat_stream(target, chat, Some(&options));
         let response = response.await.map_err(|error| self.errors.fault(&error))?;
+
         let mut stream = response.stream;
         let is_gemini = transport.model.provider() == Provider::Gemini;
         loop {
@@ -161,6 +167,7 @@ impl<'a> ModelAttempt<'a> {
                     continue;
                 }
             };
+
             match event {
                 Some(Ok(ChatStreamEvent::Chunk(chunk))) => {
                     if self.take_text(&chunk.content, Some(&mut *sink)).is_break() {
@@ -173,7 +180,7 @@ impl<'a> ModelAttempt<'a> {
                 Some(Ok(ChatStreamEvent::ThoughtSignatureChunk(chunk))) => {
                     self.incoming.add_other(chunk.content.len());
                 }
-                // Gemini has no mark for the end, so the library makes one up when the connection closes.
+                // Gemini has no end-of-stream marker, so the library makes one up when the connection closes.
                 Some(Ok(ChatStreamEvent::End(_))) if !is_gemini => return Ok(ReplyEnd::Complete),
                 Some(Ok(ChatStreamEvent::End(_))) | None => return Ok(ReplyEnd::Closed),
                 Some(Ok(ChatStreamEvent::ToolCallChunk(_))) => {
@@ -181,11 +188,12 @@ impl<'a> ModelAttempt<'a> {
                     self.timeout.renew(transport.options.timeout);
                 }
                 Some(Ok(ChatStreamEvent::Start | ChatStreamEvent::Heartbeat)) => {}
-                // The library takes an event of Gemini's that has only token counts for an error.
+                // The library mistakes a Gemini event that has only token counts for an error.
                 Some(Err(genai::Error::ChatResponse { .. }))
                     if is_gemini && !self.incoming.watch.lock().has_failed() => {}
                 Some(Err(error)) => return Err(self.errors.fault(&error)),
             }
+
             self.check_size(0)?;
             self.check_reasoning()?;
         }
@@ -196,13 +204,14 @@ impl<'a> ModelAttempt<'a> {
         &mut self,
         mut sink: Option<&mut dyn ReplySink>,
     ) -> Result<ReplyEnd, RequestFailure> {
-        // It answers once it has loaded the model, which may take longer than a reply.
+        // Ollama responds only once it has loaded the model, which may take longer than a reply.
         let patience = self.transport.options.local_timeout.unwrap_or(self.left);
         let mut response = tokio::select! {
             opened = self.open_ollama() => opened?,
             () = self.slot.outlasts(patience) => return Err(self.fell_silent()),
         };
         self.timeout.renew(self.transport.options.timeout);
+
         let mut lines = ollama::ChunkSplitter::default();
         loop {
             let chunk = tokio::select! {
@@ -217,6 +226,7 @@ impl<'a> ModelAttempt<'a> {
                 if let Some(error) = &part.error {
                     return Err(self.errors.in_place_of_reply(error));
                 }
+
                 self.take_thought(&part.message.thinking);
                 self.incoming
                     .calls
@@ -226,6 +236,7 @@ impl<'a> ModelAttempt<'a> {
                     self.incoming.calls.lock().read_function(call);
                 }
                 let taken = self.take_text(&part.message.content, sink.as_deref_mut());
+
                 if part.done {
                     let mut watch = self.incoming.watch.lock();
                     let facts = watch.facts();
@@ -239,6 +250,7 @@ impl<'a> ModelAttempt<'a> {
                     return Ok(ReplyEnd::Complete);
                 }
             }
+
             self.check_size(lines.waiting())?;
             self.check_reasoning()?;
             if is_end {
@@ -255,6 +267,7 @@ impl<'a> ModelAttempt<'a> {
         let (url, _) = wire::addresses(&transport.model);
         let sent = transport.http.post(url).json(&body).send().await;
         let response = sent.map_err(|error| self.errors.connection(&error))?;
+
         let status = response.status();
         let headers = response.headers().clone();
         if status.is_success() {
@@ -264,6 +277,7 @@ impl<'a> ModelAttempt<'a> {
                 _ => Err(self.errors.error(ModelFault::Garbage, NOT_JSON).into()),
             };
         }
+
         let body = response.text().await.unwrap_or_default();
         Err(self.errors.rejection(status, &body, &headers))
     }
@@ -278,6 +292,7 @@ impl<'a> ModelAttempt<'a> {
         }
         self.timeout.begin();
         self.incoming.text.push_str(piece);
+
         // A model may think before its first words. After that, pieces should arrive quickly, unless a call may
         // follow, which some providers send only when it is complete.
         let options = &self.transport.options;
@@ -306,7 +321,7 @@ impl<'a> ModelAttempt<'a> {
         self.left.saturating_sub(self.slot.due_since().elapsed())
     }
 
-    /// After a silence: fails, unless the model is reasoning without showing it and may take its time.
+    /// Handles a silent stream. Fails unless the model is reasoning invisibly and is allowed to take its time.
     fn wait_for_hidden_reasoning(&mut self) -> Result<(), RequestFailure> {
         let is_thinking = self.incoming.watch.lock().is_thinking();
         let left = self.left_now();
@@ -342,8 +357,8 @@ impl<'a> ModelAttempt<'a> {
         Ok(())
     }
 
-    /// Whether the reply can be used, and if so, whether it is cut. What the provider has told counts for more than
-    /// what the library made of it.
+    /// Checks that the reply is usable, and returns whether it is truncated. What the provider has reported takes
+    /// precedence over the library's interpretation.
     fn judge(&self, ending: Result<ReplyEnd, RequestFailure>) -> Result<bool, RequestFailure> {
         let mut watch = self.incoming.watch.lock();
         let has_events = watch.has_events();
@@ -354,6 +369,7 @@ impl<'a> ModelAttempt<'a> {
         if let Some(reason) = &facts.filter {
             return Err(self.errors.filtered(reason));
         }
+
         match ending? {
             ReplyEnd::Enough => return Ok(false),
             ReplyEnd::Closed if !has_events => {
@@ -365,6 +381,7 @@ impl<'a> ModelAttempt<'a> {
             }
             ReplyEnd::Closed | ReplyEnd::Complete => {}
         }
+
         let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
         let request = &self.plan.request;
         let text = &self.incoming.text;
@@ -375,10 +392,12 @@ impl<'a> ModelAttempt<'a> {
             let what = "did not call the tool that was required";
             return Err(self.failure(ModelFault::BadRequest, what));
         }
+
         let has_calls = self.incoming.calls.lock().calls().next().is_some();
         if has_calls || is_cut && request.has_firm_limit {
             return self.check_size(0).map(|()| is_cut);
         }
+
         if has_run_out {
             let what = "used up its tokens before it said anything; raise reply_tokens_max";
             return Err(self.failure(ModelFault::Garbage, what).with(Clue::RanOut));

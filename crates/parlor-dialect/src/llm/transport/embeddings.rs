@@ -52,12 +52,14 @@ impl Transport {
             .map(|turn| turn.text.as_str())
             .collect();
         let (path, body) = path_and_body(&self.model, &texts);
+
         let asking = self
             .http
             .post(format!("{}/{path}", self.model.base()))
             .json(&body);
         let response = asking.timeout(left.min(self.options.timeout)).send().await;
         let response = response.map_err(|error| *errors.connection(&error).error)?;
+
         let status = response.status();
         let headers = response.headers().clone();
         let body = http::body(response, EMBEDDINGS_BYTES_MAX).await;
@@ -69,6 +71,7 @@ impl Transport {
                 .rejection(status, &String::from_utf8_lossy(&body), &headers)
                 .error);
         }
+
         let reply = serde_json::from_slice(&body);
         let reply: EmbeddingsReply =
             reply.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
@@ -110,7 +113,7 @@ fn path_and_body(named: &NamedModel, texts: &[&str]) -> (String, Value) {
     }
 }
 
-/// `None` unless all are usable and have the same dimensions.
+/// Sorts the embeddings by index. Returns `None` unless all are usable and have the same dimensions.
 fn in_order(entries: Vec<EmbeddingEntry>) -> Option<Vec<Embedding>> {
     let numbered = entries
         .into_iter()
@@ -121,6 +124,7 @@ fn in_order(entries: Vec<EmbeddingEntry>) -> Option<Vec<Embedding>> {
         });
     let mut numbered: Vec<_> = numbered.collect();
     numbered.sort_by_key(|(number, _)| *number);
+
     let dimensions = numbered.first()?.1.len();
     let each = numbered
         .iter()

@@ -1,5 +1,5 @@
-//! What a reply tells besides its text: tokens, a filter's verdict, an error. The client library drops much of that,
-//! and reports the rest only at the end of a stream, which not every stream reaches.
+//! Reads what a reply reports besides its text: token counts, a filter's verdict or an error. The client library drops
+//! much of that, and reports the rest only at the end of a stream, which not every stream reaches.
 
 use std::sync::LazyLock;
 
@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::tokens_reported::TokensReported;
 
 /// The fields that make an event worth parsing. None can match inside the reply's text, where quotes are escaped.
-static TELLING: LazyLock<Regex> = LazyLock::new(|| {
+static RELEVANT_FIELDS: LazyLock<Regex> = LazyLock::new(|| {
     let fields =
         "usage|usageMetadata|error|refusal|blockReason|finish_reason|finishReason|stop_reason";
     Regex::new(&format!(r#""(?:{fields})" *: *(?:\{{|"[^"])"#)).expect("the pattern is valid")
@@ -22,12 +22,12 @@ const STOPS: [&str; 4] = [
     "/delta/stop_reason",
     "/stop_reason",
 ];
-/// The reasons for an end that mean a failure at OpenRouter, DeepSeek and vLLM.
+/// The finish reasons that indicate a failure at OpenRouter, DeepSeek and vLLM.
 const FAILED_STOPS: [&str; 3] = ["error", "insufficient_system_resource", "abort"];
 const ERRORS: [&str; 3] = ["/error", "/choices/0/error", "/x_groq/error"];
 const REFUSALS: [&str; 2] = ["/choices/0/message/refusal", "/choices/0/delta/refusal"];
 
-/// What a whole reply, or the events of a stream, have told.
+/// What a whole reply, or the events of a stream, have reported.
 #[derive(Debug, Default)]
 pub(super) struct ReplyFacts {
     pub(super) tokens: TokensReported,
@@ -35,7 +35,7 @@ pub(super) struct ReplyFacts {
     pub(super) stop: Option<StopReason>,
     /// The provider's name for the reason why the reply is withheld.
     pub(super) filter: Option<String>,
-    /// An error in a response whose status was good.
+    /// An error in a response that had a success status.
     pub(super) error: Option<Value>,
 }
 
@@ -46,6 +46,7 @@ impl ReplyFacts {
             let text = body.pointer(place)?.as_str()?;
             (!text.trim().is_empty()).then_some(text)
         };
+
         self.tokens.read(body);
         let mut errors = ERRORS.iter().filter_map(|place| body.pointer(place));
         if let Some(error) = errors.find(|error| is_set(error)) {
@@ -83,12 +84,12 @@ fn is_set(error: &Value) -> bool {
     }
 }
 
-/// Looks once at each event of a stream.
+/// Inspects each event of a stream once.
 #[derive(Debug, Default)]
 pub(super) struct StreamWatch {
     facts: ReplyFacts,
     has_events: bool,
-    /// Anthropic's latest block is one of reasoning, whose text it may leave out.
+    /// Anthropic's latest block is a reasoning block, whose text may be omitted.
     is_thinking: bool,
     /// The latest event that had only token counts. Gemini sends them with every piece, so only the last is parsed.
     counted: String,
@@ -100,9 +101,10 @@ impl StreamWatch {
         if data.contains("\"content_block_start\"") {
             self.is_thinking = data.contains("thinking\"");
         }
+
         let mut has_counts = false;
-        for field in TELLING.find_iter(data) {
-            // Anthropic has the prompt only in its first count, so that one can't wait for a later one.
+        for field in RELEVANT_FIELDS.find_iter(data) {
+            // Anthropic reports the prompt's tokens only in its first count, so that one must be parsed at once.
             if self.facts.tokens.count().read == 0 || !field.as_str().starts_with("\"usage") {
                 return self.facts.read(&parsed(data));
             }
@@ -134,7 +136,7 @@ impl StreamWatch {
     }
 }
 
-/// The library reports an event that is not JSON.
+/// An event that is not JSON is ignored here, because the library reports it.
 fn parsed(data: &str) -> Value {
     serde_json::from_str(data).unwrap_or_default()
 }

@@ -1,5 +1,5 @@
-//! A reply as far as it has arrived, and what it has cost. It outlives its attempt, because a failed one is paid for
-//! too.
+//! The part of a reply that has arrived so far, and what it has cost. It outlives its attempt, because a failed attempt
+//! is paid for too.
 
 use std::sync::Arc;
 
@@ -16,11 +16,11 @@ use crate::llm::tools::CallReader;
 pub(super) struct IncomingReply {
     pub(super) text: String,
     pub(super) version: Option<String>,
-    /// An estimate of the reasoning that came apart from the text.
+    /// The estimated tokens of reasoning that arrived separately from the text.
     thought_tokens: u64,
     /// The size of all that is not text.
     other_bytes: usize,
-    /// Shared with the client library, which shows it each event.
+    /// Shared with the client library, which passes each event to it.
     pub(super) watch: Arc<Mutex<StreamWatch>>,
     pub(super) calls: Arc<Mutex<CallReader>>,
 }
@@ -55,8 +55,8 @@ impl IncomingReply {
         }
     }
 
-    /// What the provider has reported, and estimates for the rest. `None` if there is no sign that the model has
-    /// worked.
+    /// Returns the token counts that the provider has reported, and estimates for the rest. Returns `None` if there is
+    /// no sign that the model has done any work.
     pub(super) fn tokens(&self, prompt_tokens: usize) -> Option<TokenCount> {
         let mut watch = self.watch.lock();
         let facts = watch.facts();
@@ -64,9 +64,11 @@ impl IncomingReply {
         if tokens.total() == 0 && self.bytes() == 0 {
             return None;
         }
+
         if tokens.read == 0 {
             tokens.read = prompt_tokens as u64;
         }
+
         let said = (estimate(&self.text) + call_tokens(self.calls.lock().calls())) as u64;
         // A count from the middle of a stream may be behind.
         if tokens.written == 0 || facts.stop.is_none() {

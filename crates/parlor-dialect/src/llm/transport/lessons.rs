@@ -1,4 +1,4 @@
-//! What an attempt teaches about the model, and what follows from it for the next one.
+//! Learns about the model from the outcome of an attempt, and decides what that means for the next attempt.
 
 use std::time::Duration;
 
@@ -19,15 +19,17 @@ const THOUGHT_TOKENS_MANY: u64 = 200;
 impl Transport {
     pub(super) fn learn_from_reply(&self, plan: &RequestPlan<'_>, reply: &Reply, took: Duration) {
         let thoughts = thoughts_of(&reply.text);
-        let said = match thoughts {
+        let answer_tokens = match thoughts {
             Thoughts::None => estimate(&reply.text),
             _ => estimate(&without_reasoning(&reply.text)),
         };
-        let said = said + call_tokens(&reply.calls);
-        let unsaid = reply.tokens.written.saturating_sub(said as u64);
+        let answer_tokens = answer_tokens + call_tokens(&reply.calls);
+        let hidden_tokens = reply.tokens.written.saturating_sub(answer_tokens as u64);
         let has_reasoned = thoughts != Thoughts::None || reply.tokens.reasoning > 0;
-        let is_much = unsaid.max(reply.tokens.reasoning) > THOUGHT_TOKENS_MANY;
-        let is_slow = has_reasoned && took > self.options.timeout && unsaid > said as u64;
+        let is_much = hidden_tokens.max(reply.tokens.reasoning) > THOUGHT_TOKENS_MANY;
+        let is_slow =
+            has_reasoned && took > self.options.timeout && hidden_tokens > answer_tokens as u64;
+
         let mut learned = self.learned.lock();
         learned.settings.wrote(thoughts);
         learned.settings.answered(&plan.settings);
@@ -51,12 +53,13 @@ impl Transport {
         let RequestFailure {
             mut error, clue, ..
         } = failure;
-        // A local server that is slow is not down, and must not be reported so.
+        // A slow local server is not down, and must not be reported as down.
         let is_slow = error.kind == ModelFault::Timeout && self.model.is_local();
         let is_answer = matches!(clue, Some(Clue::OutOfMemory | Clue::StillReasoning));
         if !matches!(clue, Some(Clue::CannotStream)) {
             self.learned.lock().settings.failed(&plan.settings);
         }
+
         let next = match clue {
             Some(Clue::Complaint(complaint)) => self.refused_setting(plan, &complaint, &error),
             Some(Clue::NoSystemRole) => self.refused_system_role(plan, &error),
@@ -67,8 +70,9 @@ impl Transport {
             Some(Clue::CannotStream) => self.sent_no_stream(),
             Some(Clue::ToolsOrReasoning) => self.refused_tools_with_reasoning(plan),
             None if is_slow && self.options.local_timeout.is_some() => NextAttempt::Never,
-            None => NextAttempt::AsUsual,
+            None => NextAttempt::AfterBackoff,
         };
+
         let mut failed = AttemptError::from(*error);
         failed.next = next;
         failed.is_provider_up |= is_answer || is_slow;
@@ -91,11 +95,12 @@ impl Transport {
                 provider_said = error.provider_said,
                 "the model refuses a length of reply, and gets the nearest that it takes"
             );
-            return NextAttempt::Amended;
+            return NextAttempt::WithAmendedRequest;
         }
+
         let Some(refused) = settings.refuse(&plan.request, complaint, &plan.settings, provider)
         else {
-            return NextAttempt::AsUsual;
+            return NextAttempt::AfterBackoff;
         };
         tracing::info!(
             model = self.name,
@@ -103,7 +108,7 @@ impl Transport {
             provider_said = error.provider_said,
             "the model refuses a setting, which is left out of requests with the same settings"
         );
-        NextAttempt::Amended
+        NextAttempt::WithAmendedRequest
     }
 
     fn refused_tools_with_reasoning(&self, plan: &RequestPlan<'_>) -> NextAttempt {
@@ -115,12 +120,12 @@ impl Transport {
             model = self.name,
             "the model takes tools only without reasoning, so it is asked for none"
         );
-        NextAttempt::Amended
+        NextAttempt::WithAmendedRequest
     }
 
     fn refused_system_role(&self, plan: &RequestPlan<'_>, error: &ModelError) -> NextAttempt {
         if plan.request.system.is_empty() {
-            return NextAttempt::AsUsual;
+            return NextAttempt::AfterBackoff;
         }
         self.learned.lock().settings.has_no_system_role = true;
         tracing::warn!(
@@ -128,7 +133,7 @@ impl Transport {
             provider_said = error.provider_said,
             "the model has no system role; that text goes into the first turn from now on"
         );
-        NextAttempt::Amended
+        NextAttempt::WithAmendedRequest
     }
 
     /// The caller has to shorten the prompt, unless it is enough to leave less room for the reply.
@@ -146,10 +151,12 @@ impl Transport {
             reply_wanted: plan.request.tokens_out_max,
             reply_sent: plan.reply_tokens(),
         };
+
         if plan.request.is_from_client {
             error.fitting = Some(Box::new(fitting_alone(&refused, stated, now)));
             return NextAttempt::Never;
         }
+
         let size = &mut self.learned.lock().size;
         let reply_fits = size.refused(&refused, stated, now);
         tracing::warn!(
@@ -161,13 +168,13 @@ impl Transport {
              would do from the start"
         );
         if reply_fits {
-            NextAttempt::Amended
+            NextAttempt::WithAmendedRequest
         } else {
             NextAttempt::Never
         }
     }
 
-    /// Only Ollama's need of memory depends on the request.
+    /// Only with Ollama does the memory needed depend on the request.
     fn ran_out_of_memory(
         &self,
         plan: &RequestPlan<'_>,
@@ -175,7 +182,7 @@ impl Transport {
         now: DateTime<Utc>,
     ) -> NextAttempt {
         let Some(refused) = plan.window else {
-            return NextAttempt::AsUsual;
+            return NextAttempt::AfterBackoff;
         };
         let Some(window) = self.learned.lock().window.shrink(refused, now) else {
             return NextAttempt::Never;
@@ -188,7 +195,7 @@ impl Transport {
             "Ollama has too little memory for this context; a smaller one is used, and prompts are fitted to it, \
              which [llm] context_tokens_max would do from the start"
         );
-        NextAttempt::Amended
+        NextAttempt::WithAmendedRequest
     }
 
     fn sent_no_stream(&self) -> NextAttempt {
@@ -197,7 +204,7 @@ impl Transport {
             model = self.name,
             "what the model sent is not a stream; the next replies are asked for whole"
         );
-        NextAttempt::AsUsual
+        NextAttempt::AfterBackoff
     }
 
     fn reasoned_too_long(&self, plan: &RequestPlan<'_>) -> NextAttempt {
@@ -210,21 +217,21 @@ impl Transport {
             "the model's reasoning outlasts llm_timeout; it is asked for less reasoning from now on, and is \
              waited for while it reasons"
         );
-        NextAttempt::AtOnce
+        NextAttempt::Immediately
     }
 
     fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>) -> NextAttempt {
         let settings = &mut self.learned.lock().settings;
         let had_room = plan.is_cramped || plan.has(RequestSetting::Room);
         if !had_room && settings.give_room(&plan.request) {
-            return NextAttempt::AtOnce;
+            return NextAttempt::Immediately;
         }
         settings.reasons_at_length();
         NextAttempt::Never
     }
 }
 
-/// What a refusal teaches the call that was refused, and no other.
+/// Computes sizes that may fit for the refused call alone, without affecting other calls.
 fn fitting_alone(
     refused: &RefusedRequest,
     stated: Option<StatedSize>,

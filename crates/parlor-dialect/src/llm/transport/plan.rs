@@ -1,4 +1,4 @@
-//! A request as one attempt sends it: changed by what has been learned about the model.
+//! A request as one attempt sends it, adjusted to what has been learned about the model.
 
 use std::borrow::Cow;
 
@@ -10,9 +10,9 @@ pub(super) struct RequestPlan<'a> {
     pub(super) settings: Vec<RequestSetting>,
     /// An estimate.
     pub(super) prompt_tokens: usize,
-    /// The reply gets all the room that the context leaves, and less than was wanted.
+    /// The reply limit was lowered to the room that the context leaves, which is less than was wanted.
     pub(super) is_cramped: bool,
-    /// The model can't be asked for less reasoning than this, so it may take the time of the whole call.
+    /// The model can't be asked to reason any less, so it may use the whole time of the call.
     pub(super) waits_for_reasoning: bool,
     /// The size of the context that Ollama is to allocate.
     pub(super) window: Option<u32>,

@@ -1,4 +1,4 @@
-//! Notices that a stream does not begin, or has gone silent.
+//! Detects a stream that does not begin or has gone silent.
 
 use std::pin::Pin;
 use std::time::Duration;
@@ -7,11 +7,11 @@ use tokio::time::{Instant, Sleep};
 
 use crate::llm::queue::CallSlot;
 
-/// The idle timeout of a stream. Pieces arrive by the thousand, so each only moves the deadline, which is checked
-/// when the timer fires.
+/// The idle timeout of a stream. A reply has thousands of pieces, so a piece does not reset the timer. It only moves
+/// the deadline, which is checked when the timer fires.
 pub(super) struct StreamTimeout<'a> {
     slot: &'a CallSlot<'a>,
-    /// The time for the first piece, until that has come.
+    /// The timeout for the first piece, until that has arrived.
     first: Option<Duration>,
     timer: Pin<Box<Sleep>>,
     until: Instant,
@@ -29,7 +29,7 @@ impl<'a> StreamTimeout<'a> {
         }
     }
 
-    /// Notes that something of the reply has arrived.
+    /// Records that part of the reply has arrived.
     pub(super) fn begin(&mut self) {
         if let Some(first) = self.first.take() {
             self.slot.begin();

@@ -3,7 +3,8 @@
 use parlor_model::TokenCount;
 use serde_json::Value;
 
-/// Where a reply or an event has its counts: OpenAI and its likes, Gemini, Anthropic's first event, Groq.
+/// Where a reply or an event has its counts: for OpenAI and compatible servers, Gemini, Anthropic's first event, and
+/// Groq.
 const PLACES: [&str; 4] = [
     "/usage",
     "/usageMetadata",
@@ -11,7 +12,7 @@ const PLACES: [&str; 4] = [
     "/x_groq/usage",
 ];
 const PROMPT: &[&str] = &["/prompt_tokens", "/promptTokenCount"];
-/// Anthropic counts here only what had nothing to do with its cache.
+/// Anthropic counts here only the tokens that were neither read from its cache nor written to it.
 const UNCACHED: &[&str] = &["/input_tokens"];
 const CACHED: &[&str] = &[
     "/prompt_tokens_details/cached_tokens",
@@ -25,7 +26,7 @@ const CACHE_WRITTEN: &[&str] = &[
     "/prompt_tokens_details/cache_write_tokens",
     "/cache_creation_input_tokens",
 ];
-/// With reasoning, except at xAI.
+/// These counts include reasoning, except at xAI.
 const OUTPUT: &[&str] = &["/completion_tokens", "/output_tokens"];
 /// Gemini's output without reasoning.
 const SPOKEN: &[&str] = &["/candidatesTokenCount"];
@@ -40,7 +41,7 @@ const TOTAL: &[&str] = &["/total_tokens", "/totalTokenCount"];
 /// Keeps the sums from overflowing.
 const COUNT_MAX: u64 = u32::MAX as u64;
 
-/// The counts of one request. Zero stands for "not reported", as it does at servers that don't count.
+/// The counts of one request. Zero means "not reported", which is also what servers that don't count send.
 #[derive(Debug, Default, Clone, Copy)]
 pub(super) struct TokensReported {
     prompt: u64,
@@ -62,8 +63,8 @@ impl TokensReported {
         }
     }
 
-    /// Takes the counts of a reply or of an event. Those of a stream are running totals, and an event may have
-    /// only some.
+    /// Reads the counts of a reply or an event. A stream's counts are running totals, and an event may have only some
+    /// of them.
     pub(super) fn read(&mut self, body: &Value) {
         for usage in PLACES.iter().filter_map(|place| body.pointer(place)) {
             for (count, names) in [
@@ -89,6 +90,7 @@ impl TokensReported {
             0 => self.uncached + self.cached + self.cache_written,
             prompt => prompt,
         };
+
         let named = self.output + self.spoken;
         let reasoning_is_apart = self.spoken > 0 || self.reasoning > self.output;
         let summed = named
@@ -101,6 +103,7 @@ impl TokensReported {
             0 => summed,
             read => summed.max(self.total.saturating_sub(read)),
         };
+
         let cached = self.cached.min(read);
         let unexplained = if named > 0 { written - named } else { 0 };
         TokenCount {
@@ -127,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn each_providers_counts_mean_the_same_in_the_end() {
+    fn every_providers_counts_are_normalized_to_the_same_meaning() {
         let openai = json!({"usage": {"prompt_tokens": 100, "completion_tokens": 30, "total_tokens": 130,
             "prompt_tokens_details": {"cached_tokens": 60, "cache_write_tokens": 25},
             "completion_tokens_details": {"reasoning_tokens": 20}}});

@@ -1,4 +1,4 @@
-//! Answers to a person: they keep their shape and their meaning, however they arrive.
+//! Answers to a person keep their formatting and meaning, however they are split into pieces.
 
 use parlor_dialect::llm::clean::{CastNames, Speakers, Stream, clean, without_reasoning};
 use parlor_dialect::llm::model::ThinksAloud;
@@ -58,7 +58,7 @@ fn all_stay(replies: &[&str]) {
 }
 
 #[test]
-fn an_answer_keeps_its_shape_at_any_length() {
+fn an_answer_keeps_its_formatting_at_any_length() {
     all_stay(&[DOCUMENT, &[DOCUMENT; 200].join("\n\n"), "    indented()"]);
     all(&[
         (" \n\nKael: One.\r\n\r\nTwo.\u{202e}\n\n", "One.\n\nTwo."),
@@ -70,7 +70,7 @@ fn an_answer_keeps_its_shape_at_any_length() {
 }
 
 #[test]
-fn a_name_in_a_status_a_list_a_table_or_code_ends_nothing() {
+fn a_name_in_a_status_list_table_or_code_does_not_end_the_answer() {
     all_stay(&[
         "Status\nDana: 12 HP\nKael: 30 HP",
         "Kael: 30 HP\nDana: 12 HP",
@@ -91,7 +91,7 @@ fn a_name_in_a_status_a_list_a_table_or_code_ends_nothing() {
 }
 
 #[test]
-fn speaking_for_another_ends_the_answer_under_any_of_their_names() {
+fn another_speakers_turn_ends_the_answer_under_any_of_their_names() {
     for turn in [
         "\nInes: I would love some.",
         "\n\n**Ines:** I would love some.",
@@ -116,7 +116,7 @@ fn speaking_for_another_ends_the_answer_under_any_of_their_names() {
 }
 
 #[test]
-fn a_marker_that_is_only_written_about_stays() {
+fn a_marker_that_is_only_mentioned_is_kept() {
     let replies = [
         "Use `<think>` and `</think>`.",
         "So:\n```xml\n<think>a</think>\n<|im_end|>\n```\nThat is all.",
@@ -137,7 +137,7 @@ fn a_marker_that_is_only_written_about_stays() {
 }
 
 #[test]
-fn reasoning_goes_and_the_answer_after_it_keeps_its_shape() {
+fn reasoning_is_removed_and_the_answer_keeps_its_formatting() {
     for reasoning in [
         "<think>\nNo `</think>` yet.\n```\nDana: I see.\n</think>\n\n",
         "<THOUGHT>Hm.</THOUGHT>",
@@ -168,7 +168,7 @@ fn an_answer_is_shown_as_early_as_is_safe() {
 }
 
 #[test]
-fn a_slow_answer_is_not_kept_waiting_unless_it_looks_like_reasoning() {
+fn a_slow_answer_is_not_held_back_unless_it_looks_like_reasoning() {
     let speakers = kael();
     for (begun, thinks, is_shown) in [
         (
@@ -224,7 +224,7 @@ fn a_cut_answer_and_its_continuation_lose_nothing_at_the_seam() {
 }
 
 #[test]
-fn the_work_grows_with_the_length_and_no_faster() {
+fn the_work_is_linear_in_the_length() {
     let spoken = Speakers::new("Kael", &Arc::default(), ["Dana"]);
     for (begin, endless) in [
         ("", DOCUMENT),
@@ -329,7 +329,7 @@ proptest! {
     })]
 
     #[test]
-    fn any_cutting_of_a_reply_gives_the_text_of_the_whole(
+    fn the_result_does_not_depend_on_how_a_reply_is_split(
         reply in reply(&LATE_MARKERS),
         sizes in prop::collection::vec(1_usize..20, 1..6),
         max in prop::sample::select(vec![30, MAX]),
@@ -342,7 +342,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_shown_is_the_beginning_of_the_answer(
+    fn the_text_shown_is_a_prefix_of_the_answer(
         reply in reply(&[]),
         sizes in prop::collection::vec(1_usize..20, 1..6),
     ) {

@@ -1,4 +1,4 @@
-//! Every rule of the one call, tried for every caller.
+//! Checks every rule of the shared model call against every kind of caller.
 
 use super::prompt::{line, reply};
 use crate::support::load;
@@ -45,7 +45,7 @@ const SAID: &str = "The muffin is mine.";
 enum Caller {
     Chat,
     Room,
-    /// Also that of bots.
+    /// Bots use this caller too.
     Step,
     Gossip,
     Summary,
@@ -199,7 +199,7 @@ impl Asking {
         prompt
     }
 
-    /// What the caller gets from the model; `None` if it has to do without.
+    /// Returns what the caller gets from the model, or `None` if it gets nothing.
     async fn ask(&self) -> Option<String> {
         let models = Some(&self.models);
         let dialects = registry::build(&self.world, models).unwrap();
@@ -282,7 +282,7 @@ async fn reasoning_is_never_part_of_an_answer() {
 }
 
 #[tokio::test]
-async fn a_passing_failure_is_tried_again() {
+async fn a_transient_failure_is_retried() {
     for caller in CALLERS {
         let asking = Asking::new(caller).await;
         let faults = [Fault::Status(503), Fault::RateLimited(None)];
@@ -313,7 +313,7 @@ async fn a_prompt_that_is_too_long_is_shortened_at_once_and_stays_so() {
 }
 
 #[tokio::test]
-async fn a_prompt_that_has_nothing_to_leave_out_is_not_sent_again() {
+async fn a_prompt_that_cannot_be_shortened_is_not_sent_again() {
     for caller in [Travel, Companions, Experiment] {
         let asking = Asking::new(caller).await;
         asking
@@ -378,7 +378,7 @@ async fn a_model_that_reasons_past_the_timeout_is_asked_for_less() {
 }
 
 #[tokio::test]
-async fn a_wish_for_too_long_a_reply_does_not_lift_the_limit_for_others() {
+async fn one_request_for_an_overlong_reply_does_not_change_the_limit_for_others() {
     for of in [Provider::OpenAi, Provider::Anthropic] {
         let mut asking = Asking::of(Chat, of, WORLD, Sampling::default()).await;
         asking.provider.fail_where(|asked| {
@@ -395,7 +395,7 @@ async fn a_wish_for_too_long_a_reply_does_not_lift_the_limit_for_others() {
 }
 
 #[tokio::test]
-async fn errors_are_read_as_they_are_meant() {
+async fn provider_errors_are_classified_correctly() {
     for caller in CALLERS {
         for (fault, kind) in [
             (
@@ -439,7 +439,7 @@ async fn filtered_and_exhausted_attempts_are_charged_to_the_payer() {
 }
 
 #[tokio::test]
-async fn nothing_about_the_choice_of_words_is_sent_unasked() {
+async fn no_sampling_setting_is_sent_unless_it_is_configured() {
     for caller in CALLERS {
         for of in Provider::ALL {
             let asking = Asking::of(caller, of, WORLD, Sampling::default()).await;
@@ -461,7 +461,7 @@ const SERVER: Sampling = Sampling {
 };
 
 #[tokio::test]
-async fn a_character_wins_over_its_world_and_that_over_the_server() {
+async fn character_settings_override_the_worlds_which_override_the_servers() {
     let world = WORLD
         .replace("[llm]", "[llm]\ntemperature = 0.5\ntop_p = 0.75")
         .replace(
@@ -496,7 +496,7 @@ async fn a_character_wins_over_its_world_and_that_over_the_server() {
 }
 
 #[tokio::test]
-async fn a_request_has_its_way_but_no_longer_a_reply_than_is_allowed() {
+async fn a_request_overrides_the_sampling_but_cannot_raise_the_reply_limit() {
     for (server, tokens) in [(SERVER, 300), (Sampling::default(), 2_000)] {
         let mut asking = Asking::of(Chat, Provider::OpenAi, WORLD, server).await;
         asking.wishes.temperature = Some(0.0);

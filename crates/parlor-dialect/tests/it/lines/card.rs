@@ -8,7 +8,7 @@ use parlor_model::card::lore::{Lore, LorePlace, LoreRole};
 use parlor_model::{Character, Prompt, Slug};
 use std::sync::Arc;
 
-/// A card whose author knows what to ask of a model, and one line too many.
+/// A card with typical instructions for the model, and one line that tries to forge the prompt's structure.
 const CARD: &str = r#"{
   "spec": "chara_card_v2", "spec_version": "2.0",
   "data": {
@@ -54,7 +54,7 @@ fn a_card_brings_its_texts_with_its_macros_filled() {
 }
 
 #[test]
-fn what_a_world_file_says_of_somebody_counts_before_the_card() {
+fn the_world_file_takes_precedence_over_the_card() {
     let mut prompt = marla();
     let own = Character {
         persona: "She has sold the tea house.".to_owned(),
@@ -86,7 +86,7 @@ fn lore_leaves_room_for_the_talk() {
 }
 
 #[test]
-fn constant_lore_is_told_in_short_where_it_is_too_long() {
+fn constant_lore_is_shortened_if_it_is_too_long() {
     let mut prompt = marla();
     let entry = |n: usize| Lore {
         text: format!("Fact {n}: {}", "and so on ".repeat(1_000)),
@@ -105,7 +105,7 @@ fn constant_lore_is_told_in_short_where_it_is_too_long() {
 }
 
 #[test]
-fn lore_with_a_depth_stands_among_the_lines() {
+fn lore_with_a_depth_is_inserted_between_the_lines() {
     let mut prompt = marla();
     prompt.memory = ["one", "two", "three"]
         .map(|text| line("Rachel", text))
@@ -152,7 +152,7 @@ fn lore_with_a_depth_stands_among_the_lines() {
 }
 
 #[test]
-fn examples_go_before_anything_else() {
+fn examples_are_dropped_first() {
     let mut prompt = marla();
     prompt.memory = (0..6)
         .map(|n| line("Rachel", &format!("{n} {}", "and so on ".repeat(40))))

@@ -51,7 +51,7 @@ fn a_plain_line_stays_as_it_is() {
 }
 
 #[test]
-fn the_speakers_own_name_comes_off() {
+fn the_speakers_own_name_is_stripped() {
     all(&[
         ("Ross: I have a doctorate.", "I have a doctorate."),
         ("ROSS : I have a doctorate.", "I have a doctorate."),
@@ -102,7 +102,7 @@ fn other_peoples_lines_are_cut_off() {
 }
 
 #[test]
-fn quotation_marks_around_all_of_it_come_off() {
+fn enclosing_quotation_marks_are_stripped() {
     all(&[
         ("\"We were on a break.\"", "We were on a break."),
         ("“We were on a break.”", "We were on a break."),
@@ -120,7 +120,7 @@ fn quotation_marks_around_all_of_it_come_off() {
 }
 
 #[test]
-fn stage_directions_come_off_unless_there_is_nothing_else() {
+fn stage_directions_are_stripped_unless_there_is_nothing_else() {
     all(&[
         ("*sighs* It was a Tuesday.", "It was a Tuesday."),
         (
@@ -144,7 +144,7 @@ fn stage_directions_come_off_unless_there_is_nothing_else() {
 }
 
 #[test]
-fn of_a_story_what_is_said_in_it_stays() {
+fn only_the_quoted_speech_of_a_narration_is_kept() {
     all(&[
         (
             "*He tilts his head, smiling.* \"The kettle is on,\" he says softly. *He pours two cups.*",
@@ -175,7 +175,7 @@ fn of_a_story_what_is_said_in_it_stays() {
 }
 
 #[test]
-fn a_reply_that_broke_off_ends_like_one() {
+fn a_truncated_reply_is_given_an_ending() {
     for (cut, shown, ended) in [
         (
             "It was old. It was very old. It",
@@ -201,7 +201,7 @@ fn a_reply_that_broke_off_ends_like_one() {
 }
 
 #[test]
-fn emphasis_stays_as_words() {
+fn emphasized_words_are_kept_without_their_marks() {
     all(&[
         (
             "I *really* mean it, **really**.",
@@ -223,7 +223,7 @@ fn emphasis_stays_as_words() {
 }
 
 #[test]
-fn several_lines_become_one_and_fences_go() {
+fn several_lines_are_joined_and_fences_are_removed() {
     all(&[
         ("One.\n\nTwo.\r\nThree.", "One. Two. Three."),
         ("```\nOne.\n```", "One."),
@@ -233,7 +233,7 @@ fn several_lines_become_one_and_fences_go() {
 }
 
 #[test]
-fn reasoning_is_nobodys_speech() {
+fn reasoning_is_not_treated_as_speech() {
     all(&[
         (
             "<think>He is angry.\nRachel: hm</think>\nI am calm.",
@@ -251,7 +251,7 @@ fn reasoning_is_nobodys_speech() {
 }
 
 #[test]
-fn what_can_not_be_seen_goes_and_what_shapes_letters_stays() {
+fn invisible_characters_are_removed_but_joiners_are_kept() {
     all(&[
         ("a\u{202e}b\u{200b}c\u{feff}\u{e0041}d\u{7}", "abcd"),
         ("a\u{200d}b", "ab"),
@@ -261,7 +261,7 @@ fn what_can_not_be_seen_goes_and_what_shapes_letters_stays() {
 }
 
 #[test]
-fn other_scripts_have_names_too() {
+fn labels_are_recognized_in_other_scripts() {
     for (speaker, reply, expected) in [
         ("राम", "राम: मैं आ रहा हूँ।\nसीता: जल्दी आओ।", "मैं आ रहा हूँ।"),
         ("小明", "小明：我来了。\n小红：快点。", "我来了。"),
@@ -293,7 +293,7 @@ fn a_long_reply_ends_with_a_sentence_or_a_word() {
 }
 
 #[test]
-fn nothing_to_say_is_none() {
+fn a_reply_without_words_yields_no_line() {
     for nothing in [
         "", "  \n", "...", "\"\"", "*", "```\n```", "Ross:", "—", "\u{200b}", "()",
     ] {
@@ -326,7 +326,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(1_000))]
 
     #[test]
-    fn a_clean_line_is_clean(reply in reply(), max in 1_usize..120) {
+    fn a_cleaned_line_is_well_formed_and_cleaning_is_idempotent(reply in reply(), max in 1_usize..120) {
         let ross = speakers_of("Ross");
         if let Some(said) = clean(&reply, &ross, max) {
             prop_assert!(said.chars().count() <= max, "{said:?}");
@@ -339,14 +339,14 @@ proptest! {
     }
 
     #[test]
-    fn no_text_is_too_strange(reply in any::<String>(), max in 0_usize..50) {
+    fn any_text_is_cleaned_without_a_panic(reply in any::<String>(), max in 0_usize..50) {
         let said = clean(&reply, &speakers_of("Ross"), max);
         prop_assert!(said.is_none_or(|said| said.chars().count() <= max));
     }
 }
 
 #[test]
-fn endless_replies_are_cleaned_in_no_time() {
+fn huge_replies_are_cleaned_quickly() {
     let started = std::time::Instant::now();
     for endless in [
         "(",

@@ -161,7 +161,7 @@ fn after(lines: &[(&str, &str)]) -> Prompt {
 }
 
 #[tokio::test]
-async fn a_line_that_comes_again_and_again_gives_way() {
+async fn a_line_that_keeps_being_repeated_is_replaced() {
     let provider = FakeProvider::start().await;
     let spec = || provider.spec(Provider::OpenAi, "test-model");
     let dialects = dialects(WORLD, Some(models(&provider, spec()))).unwrap();
@@ -200,9 +200,9 @@ async fn a_reply_that_runs_out_of_tokens_ends_with_a_sentence() {
     }
 }
 
-/// Its chat template begins the reasoning, so its replies have only the end of it.
+/// A model whose chat template opens the reasoning, so its replies have only the end marker.
 #[tokio::test]
-async fn nobody_who_watches_sees_what_a_model_thinks() {
+async fn a_watcher_never_sees_a_models_reasoning() {
     let provider = FakeProvider::start().await;
     let spec = provider.spec(Provider::OpenAi, "test-model");
     let dialects = dialects(WORLD, Some(models(&provider, spec))).unwrap();
@@ -225,7 +225,7 @@ async fn nobody_who_watches_sees_what_a_model_thinks() {
 }
 
 #[tokio::test]
-async fn nonsense_twice_falls_back_also_where_lines_wait() {
+async fn two_unusable_replies_cause_a_fallback_even_if_lines_wait() {
     let waits = WORLD.replace("[llm]", "[llm]\non_failure = \"wait\"");
     for world in [WORLD, &waits] {
         let provider = FakeProvider::start().await;
@@ -314,7 +314,7 @@ async fn an_address_in_a_world_file_is_refused_unless_the_operator_lists_it() {
 }
 
 #[tokio::test]
-async fn a_listed_address_without_a_path_is_good_for_every_provider() {
+async fn a_listed_address_without_a_path_is_valid_for_every_provider() {
     let provider = FakeProvider::start().await;
     let models = models(&provider, ModelSpec::None)
         .with_endpoints(&["http://gpu:11434".to_owned()])
@@ -342,7 +342,7 @@ async fn a_model_without_its_key_falls_back_and_says_so() {
 }
 
 #[test]
-fn a_model_that_can_not_be_one_is_a_problem_of_the_world_file() {
+fn an_invalid_model_name_is_an_error_in_the_world_file() {
     for (place, with) in [
         ("[llm]", "[llm]\nmodel = \"gpt-4o\""),
         ("kind = \"llm\"", "kind = \"llm\"\nmodel = \"gpt-4o\""),
@@ -354,7 +354,7 @@ fn a_model_that_can_not_be_one_is_a_problem_of_the_world_file() {
 }
 
 #[tokio::test]
-async fn who_watches_sees_clean_pieces_of_the_line() {
+async fn a_watcher_receives_cleaned_pieces_of_the_line() {
     let provider = FakeProvider::start().await;
     provider.reply_with(|_| {
         "Ross: For the record, I was right. It was a Tuesday. Rachel: It was not.".to_owned()
@@ -410,7 +410,7 @@ async fn a_call_ends_as_soon_as_no_more_of_it_can_be_shown() {
 }
 
 #[tokio::test]
-async fn reasoning_without_a_beginning_is_no_line_however_long_it_is() {
+async fn reasoning_without_a_start_marker_is_removed_however_long_it_is() {
     let provider = FakeProvider::start().await;
     let thoughts = "Okay, the user wants a line of Ross. He would be proud of it. ".repeat(20);
     provider.reply_with(move |_| format!("{thoughts}</think>\n\nIt had a flag."));
@@ -422,7 +422,7 @@ async fn reasoning_without_a_beginning_is_no_line_however_long_it_is() {
 
 /// A model gets the instruction, scripted lines are replaced, and nobody waits for a model that is down.
 #[tokio::test]
-async fn who_speaks_of_killing_themselves_gets_a_gentle_answer_from_every_voice() {
+async fn a_person_who_mentions_suicide_gets_a_gentle_answer_from_every_dialect() {
     let help = CrisisHelp::default();
     let crisis = help.look_back([(true, "I want to die.")]);
     let in_need = |source: &str| Prompt {

@@ -1,5 +1,5 @@
 //! What a model is asked for a line: everything the speaker knows, and nothing that
-//! other people's words can turn into an order.
+//! other people's text can turn into an instruction.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use insta::assert_snapshot;
@@ -100,7 +100,7 @@ fn a_reply_is_asked_with_all_that_the_speaker_knows() {
 }
 
 #[test]
-fn the_last_line_is_told_that_it_is_the_last() {
+fn the_prompt_for_the_last_line_says_that_it_is_the_last() {
     let last = shown(&Prompt {
         last: true,
         ..reply()
@@ -248,7 +248,7 @@ fn count(text: &str, sign: &str) -> usize {
 
 proptest! {
     #[test]
-    fn no_words_forge_the_structure(
+    fn no_text_can_forge_the_prompts_structure(
         heard in hostile(), earlier in hostile(), topic in hostile(), name in hostile(), persona in hostile(),
     ) {
         let mut speaker = Character::clone(&ross());
@@ -302,7 +302,7 @@ proptest! {
 }
 
 #[test]
-fn the_oldest_recalled_go_first_then_the_oldest_of_the_conversation() {
+fn the_oldest_recalled_lines_are_dropped_first_and_then_the_oldest_of_the_conversation() {
     let long = "and so on and so forth ".repeat(12);
     let prompt = Prompt {
         memory: (0..8)
@@ -361,7 +361,7 @@ fn the_same_prompt_gives_the_same_request() {
 }
 
 #[test]
-fn the_longest_prompt_is_built_in_no_time() {
+fn the_longest_prompt_is_built_quickly() {
     let prompt = Prompt {
         memory: (0..1_000)
             .map(|_| line("Joey", &"a: ".repeat(3_000)))

@@ -41,7 +41,7 @@ fn words_are_shown_before_the_reply_is_whole() {
 }
 
 #[test]
-fn nothing_of_others_and_no_direction_is_ever_shown() {
+fn other_speakers_lines_and_stage_directions_are_never_shown() {
     for (reply, never) in [
         (
             "Rachel: I speak for everybody now. I do indeed, all of you.",
@@ -102,7 +102,7 @@ fn a_line_is_over_when_nothing_can_be_added_to_it() {
 
 proptest! {
     #[test]
-    fn what_is_shown_of_plain_speech_is_the_start_of_the_line(
+    fn the_text_shown_of_plain_speech_is_a_prefix_of_the_line(
         words in prop::collection::vec("[a-z]{1,9}[,.!]?", 1..40), size in 1_usize..30,
     ) {
         let reply = words.join(" ");
@@ -113,7 +113,7 @@ proptest! {
     }
 
     #[test]
-    fn a_line_that_is_over_is_the_line_of_the_whole_reply(
+    fn a_line_that_ends_early_equals_the_line_of_the_whole_reply(
         words in prop::collection::vec("[a-zA-Z]{1,9}[,.!?]?|Rachel:|Ross:|\\*[a-z]{2,5}\\*|</s>", 1..40),
     ) {
         let reply = words.join(" ");
@@ -129,13 +129,13 @@ proptest! {
     }
 
     #[test]
-    fn no_stream_is_too_strange(reply in any::<String>(), size in 1_usize..9) {
+    fn any_stream_is_cleaned_without_a_panic(reply in any::<String>(), size in 1_usize..9) {
         let _ = shown(&reply, size);
     }
 }
 
 #[test]
-fn an_endless_stream_takes_no_time_and_its_answer_is_found() {
+fn a_huge_stream_is_read_quickly_and_its_answer_is_found() {
     let ross = ross();
     let started = std::time::Instant::now();
     for endless in ["a ", "<think>x ", "*", "word. "] {

@@ -110,7 +110,7 @@ fn shown(reply: &str, sizes: &[usize], thinks: ThinksAloud) -> String {
 }
 
 #[test]
-fn the_answer_of_every_family_is_said_and_nothing_else() {
+fn only_the_answer_is_kept_for_every_model_family() {
     let reasoning = "They ask for tea. I am to be kind, and brief.";
     for (name, family) in FAMILIES {
         let reply = written(family, reasoning, ANSWER);
@@ -123,7 +123,7 @@ fn the_answer_of_every_family_is_said_and_nothing_else() {
 }
 
 #[test]
-fn reasoning_alone_is_no_reply() {
+fn reasoning_alone_yields_no_line() {
     for reply in [
         "<think>They ask for tea.",
         "<think>They ask for tea.</think>",
@@ -154,7 +154,7 @@ fn long_reasoning_does_not_swallow_the_answer() {
 }
 
 #[test]
-fn a_model_that_thinks_with_signs_is_shown_as_it_speaks() {
+fn the_answer_after_marked_reasoning_is_streamed() {
     let answer = format!("{ANSWER} It is no trouble at all, really. ");
     let reply = format!("<think>They ask for tea. I am kind. </think>{answer}");
     for thinks in [ThinksAloud::No, ThinksAloud::Perhaps] {

@@ -37,7 +37,7 @@ async fn saying(replies: &'static [&'static str]) -> FakeProvider {
 }
 
 #[tokio::test]
-async fn a_decision_that_fits_is_taken_from_every_provider() {
+async fn a_valid_decision_is_accepted_from_every_provider() {
     let provider = saying(&["```json\n{\"to\": \"Rachel\", \"why\": \"she asked\"}\n```"]).await;
     for of in Provider::ALL {
         let mind = Decider::new(client(&provider, of, &options()), 60);
@@ -54,7 +54,7 @@ async fn a_decision_that_fits_is_taken_from_every_provider() {
 }
 
 #[tokio::test]
-async fn nonsense_is_asked_again_once_with_what_was_wrong() {
+async fn an_invalid_decision_is_requested_once_more_with_the_reason() {
     for (nonsense, wrong) in [
         ("Well, Rachel.", "not JSON"),
         ("[]", "rule 'type'"),
@@ -78,7 +78,7 @@ async fn nonsense_is_asked_again_once_with_what_was_wrong() {
 }
 
 #[tokio::test]
-async fn nonsense_twice_is_undecided_and_the_reason_repeats_none_of_it() {
+async fn two_invalid_decisions_fail_with_an_error_that_does_not_quote_them() {
     let provider = saying(&["{\"to\": \"Gandalf\", \"why\": \"Mellon\"}"]).await;
     let model = client(&provider, Provider::Gemini, &options());
 
@@ -94,7 +94,7 @@ async fn nonsense_twice_is_undecided_and_the_reason_repeats_none_of_it() {
 }
 
 #[tokio::test]
-async fn a_model_that_is_away_leaves_it_undecided_for_now() {
+async fn an_unavailable_model_gives_a_retryable_error() {
     let provider = FakeProvider::start().await;
     provider.fail_next([Some(Fault::Status(503))]);
     let model = client(&provider, Provider::Anthropic, &options());

@@ -1,4 +1,4 @@
-//! Each way to fail, for each provider, and what is tried again.
+//! Every kind of failure for every provider, and which of them are retried.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -76,7 +76,7 @@ async fn every_fault_of_a_streamed_call_has_its_kind() {
 }
 
 #[tokio::test]
-async fn a_content_filter_is_told_from_nonsense() {
+async fn a_content_filter_is_distinguished_from_an_unreadable_reply() {
     let provider = FakeProvider::start().await;
     for of in [Provider::OpenAi, Provider::Gemini, Provider::Anthropic] {
         let model = client(&provider, of, &options());
@@ -92,7 +92,7 @@ async fn a_content_filter_is_told_from_nonsense() {
 }
 
 #[tokio::test]
-async fn nobody_there_is_unreachable_and_a_wrong_key_is_a_bad_key() {
+async fn a_missing_server_is_unreachable_and_a_wrong_key_is_a_bad_key() {
     let provider = FakeProvider::start().await;
     let clock = Arc::new(SystemClock);
     let nobody = "openai:m@http://127.0.0.1:1/v1".parse().unwrap();
@@ -115,7 +115,7 @@ async fn nobody_there_is_unreachable_and_a_wrong_key_is_a_bad_key() {
 }
 
 #[tokio::test]
-async fn what_may_pass_is_tried_again_and_what_cannot_is_not() {
+async fn transient_failures_are_retried_and_permanent_ones_are_not() {
     let provider = FakeProvider::start().await;
     let options = ClientOptions {
         attempts_max: 3,
@@ -191,7 +191,7 @@ async fn a_retry_after_that_is_too_long_ends_the_call_and_is_passed_on() {
 }
 
 #[tokio::test]
-async fn what_was_shown_is_not_said_anew() {
+async fn a_reply_that_was_partly_shown_is_not_retried() {
     let provider = FakeProvider::start().await;
     let options = ClientOptions {
         attempts_max: 3,
@@ -226,7 +226,7 @@ async fn a_stream_that_fails_before_its_first_piece_is_tried_again() {
 
 /// The run that the project's targets name: 30% errors, 10% silence, 5% nonsense.
 #[tokio::test]
-async fn with_enough_attempts_most_calls_come_through_a_bad_day() {
+async fn most_calls_to_an_unreliable_provider_succeed_with_enough_attempts() {
     let provider = FakeProvider::start().await;
     provider.fail(
         Script::new(7)

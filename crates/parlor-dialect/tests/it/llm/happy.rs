@@ -1,4 +1,4 @@
-//! What goes well: each provider, plain and streamed, and what it is sent.
+//! Successful calls to each provider, plain and streamed, and the requests that it receives.
 
 use parlor_dialect::llm::Provider;
 use parlor_dialect::llm::model::{OPENING, Schema, TurnRole};
@@ -84,7 +84,7 @@ async fn a_request_arrives_whole_with_its_model_key_and_limits() {
     }
 }
 
-/// The client library reads `-max`, `-low` and the like at the end of a name as how hard to think.
+/// The client library would read a suffix such as `-max` or `-low` in a name as a reasoning effort.
 #[tokio::test]
 async fn a_models_name_is_sent_as_it_is() {
     let provider = FakeProvider::start().await;
@@ -137,7 +137,7 @@ async fn a_schema_reaches_every_provider_that_has_a_place_for_it() {
 }
 
 #[tokio::test]
-async fn ollama_is_told_how_much_it_must_read() {
+async fn ollama_is_sent_the_context_size_that_the_prompt_needs() {
     let provider = FakeProvider::start().await;
     let model = client(&provider, Provider::Ollama, &options());
     let mut long = request("Ross: Hello.");
@@ -155,7 +155,7 @@ async fn ollama_is_told_how_much_it_must_read() {
 }
 
 #[tokio::test]
-async fn a_server_by_address_is_asked_without_a_key() {
+async fn a_server_at_a_custom_address_needs_no_key() {
     let provider = FakeProvider::start().await;
     let spec = provider.spec(Provider::Ollama, "llama3.2:3b");
     let clock = std::sync::Arc::new(parlor_model::SystemClock);

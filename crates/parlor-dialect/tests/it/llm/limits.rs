@@ -32,7 +32,7 @@ async fn no_more_calls_run_than_there_are_slots() {
 }
 
 #[tokio::test]
-async fn waiting_for_a_slot_is_no_part_of_the_deadline() {
+async fn waiting_for_a_slot_does_not_count_towards_the_deadline() {
     let provider = FakeProvider::start().await;
     provider.fail_next([Some(Fault::Silence)]);
     let options = ClientOptions {
@@ -70,7 +70,7 @@ async fn a_local_model_is_waited_for_once_and_the_error_names_the_setting() {
 }
 
 #[tokio::test]
-async fn a_call_that_is_given_up_frees_its_slot_and_its_connection() {
+async fn an_abandoned_call_frees_its_slot_and_its_connection() {
     let provider = FakeProvider::start().await;
     provider.fail_next([Some(Fault::Silence)]);
     let options = ClientOptions {
@@ -91,7 +91,7 @@ async fn a_call_that_is_given_up_frees_its_slot_and_its_connection() {
 }
 
 #[tokio::test]
-async fn the_breaker_opens_after_failures_and_closes_when_one_goes_well() {
+async fn the_breaker_opens_after_failures_and_closes_after_a_success() {
     let provider = FakeProvider::start().await;
     let clock = Arc::new(ManualClock::new(DateTime::UNIX_EPOCH));
     let options = ClientOptions {
@@ -120,7 +120,7 @@ async fn the_breaker_opens_after_failures_and_closes_when_one_goes_well() {
 }
 
 #[tokio::test]
-async fn what_the_provider_answers_on_purpose_does_not_open_the_breaker() {
+async fn deliberate_rejections_do_not_open_the_breaker() {
     let provider = FakeProvider::start().await;
     let options = ClientOptions {
         breaker: BreakerOptions {
@@ -174,7 +174,7 @@ async fn models_behind_one_endpoint_share_its_breaker() {
 }
 
 #[tokio::test]
-async fn a_reply_without_end_is_cut_at_its_bound() {
+async fn an_endless_reply_is_cut_off_at_the_size_limit() {
     let provider = FakeProvider::start().await;
     let options = ClientOptions {
         reply_bytes_max: 16 * 1024,
@@ -194,7 +194,7 @@ async fn a_reply_without_end_is_cut_at_its_bound() {
 }
 
 #[tokio::test]
-async fn a_provider_at_home_needs_a_key_and_says_which() {
+async fn an_official_endpoint_needs_a_key_and_the_error_names_its_variable() {
     let clock = Arc::new(SystemClock);
     let dice = Dice::new(7, Uuid::nil());
     let clients = Clients::new(ProviderKeys::default(), options(), clock, dice);
@@ -211,7 +211,7 @@ async fn a_provider_at_home_needs_a_key_and_says_which() {
 }
 
 #[tokio::test]
-async fn nothing_asked_is_nothing_sent() {
+async fn an_empty_request_is_not_sent() {
     let provider = FakeProvider::start().await;
     let model = client(&provider, Provider::OpenAi, &options());
 

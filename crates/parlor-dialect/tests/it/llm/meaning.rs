@@ -1,4 +1,4 @@
-//! Errors that come with a good status, and the provider's own words.
+//! Errors that come with a success status, and the provider's own error messages.
 
 use parlor_dialect::llm::model::ModelFault;
 use parlor_dialect::llm::{ClientOptions, Provider};
@@ -15,7 +15,7 @@ fn thorough() -> ClientOptions {
 }
 
 #[tokio::test]
-async fn a_field_that_is_written_but_not_set_means_nothing() {
+async fn an_empty_field_is_ignored() {
     let provider = FakeProvider::start().await;
     let whole = json!({"error": null, "choices": [{"finish_reason": "stop",
         "message": {"content": "Yes", "refusal": ""}}]});
@@ -38,7 +38,7 @@ async fn a_field_that_is_written_but_not_set_means_nothing() {
 }
 
 #[tokio::test]
-async fn an_error_with_a_good_status_has_its_kind_whole_and_streamed() {
+async fn an_error_with_a_success_status_is_classified_with_and_without_streaming() {
     use {ModelFault as F, Provider as P};
     let provider = FakeProvider::start().await;
     let in_choice = json!({"choices": [{"finish_reason": "error", "error": {"code": 402}}]});
@@ -95,7 +95,7 @@ async fn an_error_in_place_of_a_stream_is_read_and_streaming_goes_on_after_it() 
 }
 
 #[tokio::test]
-async fn the_providers_words_are_kept_apart_without_key_or_text() {
+async fn the_providers_message_is_kept_separately_without_the_key_or_request_text() {
     let provider = FakeProvider::start().await;
     let message = format!("Your input \"Hello there.\" was flagged, {FAKE_KEY}");
     let body = json!({"error": {"code": 403, "message": message,

@@ -12,7 +12,7 @@ use parlor_model::SystemClock;
 use super::support::{ask, client_of, options};
 
 #[test]
-fn calls_tokens_retries_and_the_breaker_are_metrics() {
+fn calls_tokens_retries_and_the_breaker_are_reported_as_metrics() {
     let recorder = DebuggingRecorder::new();
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()

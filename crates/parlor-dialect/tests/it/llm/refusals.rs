@@ -1,4 +1,4 @@
-//! What a refusal teaches: size, memory, the system role, reasoning.
+//! What the client learns from refusals about size, memory, the system role and reasoning.
 
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -37,7 +37,7 @@ fn limit_to_6000(provider: &FakeProvider, names_numbers: bool) {
 }
 
 #[tokio::test]
-async fn a_prompt_of_the_size_that_a_refusal_taught_is_answered() {
+async fn a_prompt_of_the_size_learned_from_a_refusal_is_accepted() {
     for names_numbers in [true, false] {
         let provider = FakeProvider::start().await;
         provider.describe(
@@ -59,7 +59,7 @@ async fn a_prompt_of_the_size_that_a_refusal_taught_is_answered() {
 }
 
 #[tokio::test]
-async fn where_only_the_reply_has_too_much_room_it_gets_less_at_once() {
+async fn only_the_reply_limit_is_lowered_if_that_is_enough() {
     for names_numbers in [true, false] {
         let provider = FakeProvider::start().await;
         limit_to_6000(&provider, names_numbers);
@@ -77,7 +77,7 @@ async fn where_only_the_reply_has_too_much_room_it_gets_less_at_once() {
 }
 
 #[tokio::test]
-async fn lm_studio_tells_the_size_that_it_has_loaded() {
+async fn lm_studio_reports_the_context_size_that_it_has_loaded() {
     let provider = FakeProvider::start().await;
     let entry =
         json!({"id": "test-model", "max_context_length": 131_072, "loaded_context_length": 2_048});
@@ -189,7 +189,7 @@ fn slowly(first: &str, field: &str, last: &str) -> Fault {
 }
 
 #[tokio::test]
-async fn reasoning_that_outlasts_the_timeout_is_asked_to_be_less_and_then_waited_for() {
+async fn reasoning_that_outlasts_the_timeout_is_reduced_and_then_waited_for() {
     let hasty = ClientOptions {
         timeout: Duration::from_millis(500),
         ..options()
@@ -251,7 +251,7 @@ async fn a_thinking_block_without_text_is_reasoning() {
 }
 
 #[tokio::test]
-async fn a_clients_long_prompt_shortens_nobody_elses() {
+async fn a_clients_long_prompt_does_not_shorten_other_prompts() {
     let provider = FakeProvider::start().await;
     limit_to_6000(&provider, false);
     let model = client(&provider, Provider::OpenAi, &options());

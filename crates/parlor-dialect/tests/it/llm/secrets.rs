@@ -1,4 +1,4 @@
-//! A key is in a header on the wire and nowhere else; neither is what people say.
+//! A key appears only in a request header. Neither keys nor people's text appear in logs or errors.
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ impl<'a> MakeWriter<'a> for Kept {
 
 /// Runs on one thread, so that every task's log is captured.
 #[tokio::test]
-async fn neither_key_nor_words_reach_the_log_or_an_error() {
+async fn neither_the_key_nor_peoples_text_reaches_the_log_or_an_error() {
     let log = Kept::default();
     let subscriber = tracing_subscriber::fmt()
         .with_max_level(tracing::Level::TRACE)

@@ -106,7 +106,7 @@ impl ReplySink for Everything {
 }
 
 #[tokio::test]
-async fn other_errors_are_not_taken_for_a_refused_setting() {
+async fn other_errors_are_not_mistaken_for_a_refused_setting() {
     let provider = FakeProvider::start().await;
     for (of, message) in [
         (
@@ -183,7 +183,7 @@ async fn a_model_that_thinks_much_is_told_to_think_little_unless_it_refuses() {
 }
 
 #[tokio::test]
-async fn who_thinks_until_no_token_is_left_gets_more_of_them() {
+async fn a_model_that_spends_all_its_tokens_on_reasoning_gets_more() {
     let provider = FakeProvider::start().await;
     for (of, limit) in [
         (Provider::OpenAi, "/max_tokens"),
@@ -258,7 +258,7 @@ impl ReplySink for Enough {
 }
 
 #[tokio::test]
-async fn a_reply_ends_where_its_reader_has_enough() {
+async fn a_reply_ends_when_its_sink_stops_it() {
     let provider = FakeProvider::start().await;
     for of in Provider::ALL {
         let model = client(&provider, of, &options());

@@ -47,7 +47,7 @@ async fn a_call_costs_all_its_attempts_but_the_rejected_ones() {
 }
 
 #[tokio::test]
-async fn what_was_processed_but_not_reported_is_estimated() {
+async fn unreported_tokens_of_a_processed_request_are_estimated() {
     let provider = FakeProvider::start().await;
     let model = client(&provider, Provider::OpenAi, &options());
     let thought = delta("reasoning_content", "so it is");

@@ -1,4 +1,4 @@
-//! A fake provider, a client of it and what is asked.
+//! A fake provider, a client for it, and the requests that the tests send.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -75,7 +75,7 @@ pub(crate) async fn ask(model: &dyn Model) -> Result<Completion, ModelError> {
     model.complete(&request("Ross: Hello there."), None).await
 }
 
-/// Somebody who watches a reply grow: what was seen can't be taken back.
+/// A watcher of a streamed reply. Once it has seen a piece, the reply can't be restarted.
 #[derive(Default)]
 pub(crate) struct Watcher(pub(crate) Vec<String>);
 

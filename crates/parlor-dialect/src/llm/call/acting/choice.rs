@@ -1,17 +1,17 @@
-//! Sorts a model's calls into those that are taken and those that are dropped.
+//! Decides which of a model's tool calls are accepted and which are dropped.
 
 use parlor_model::Prompt;
 use parlor_model::client::ToolCall;
 use parlor_telemetry::metric;
 use serde_json::Value;
 
-/// With one line.
+/// The maximum number of actions that can accompany one line.
 const ACTIONS_MAX: usize = 8;
 
 pub(super) struct ActionChoice<'a> {
     prompt: &'a Prompt,
     taken: Vec<(String, Value)>,
-    /// How many wrong calls have not been put right.
+    /// The number of invalid calls that the model has not corrected.
     wrong: usize,
 }
 
@@ -24,7 +24,8 @@ impl<'a> ActionChoice<'a> {
         }
     }
 
-    /// Takes the calls of one reply, and says what is wrong with each. One that is repeated is taken once.
+    /// Accepts the calls of one reply, and returns for each what is wrong with it, if anything. A repeated call is
+    /// accepted only once.
     pub(super) fn take(&mut self, calls: &[ToolCall]) -> Vec<Result<(), String>> {
         let before = self.taken.len();
         let results: Vec<_> = calls.iter().map(|call| self.take_one(call)).collect();
@@ -42,9 +43,11 @@ impl<'a> ActionChoice<'a> {
                 names.join(", ")
             ));
         };
+
         let arguments =
             serde_json::from_str(&call.arguments).map_err(|_| "the arguments are not JSON")?;
         action.check(&arguments)?;
+
         let chosen = (call.name.clone(), arguments);
         if self.taken.contains(&chosen) {
             return Ok(());
@@ -60,7 +63,7 @@ impl<'a> ActionChoice<'a> {
         self.wrong > 0
     }
 
-    /// Counts what is dropped, and returns the rest.
+    /// Records the dropped calls in the log and the metrics, and returns the accepted ones.
     pub(super) fn finish(self) -> Vec<ToolCall> {
         if self.has_wrong_calls() {
             let world = self.prompt.setting.world.clone();
@@ -69,6 +72,7 @@ impl<'a> ActionChoice<'a> {
             metrics::counter!(metric::ACTIONS_DROPPED, "world" => world)
                 .increment(self.wrong as u64);
         }
+
         let call = |(name, arguments): (String, Value)| ToolCall {
             name,
             arguments: arguments.to_string(),

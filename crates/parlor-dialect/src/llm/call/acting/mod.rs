@@ -1,4 +1,5 @@
-//! Asking for a line with which a character may take actions. The calls that come back have passed their schemas.
+//! Asks for a line that a character may accompany with actions. The returned calls have been validated against their
+//! schemas.
 
 mod choice;
 mod without_tools;
@@ -17,7 +18,8 @@ const TOOLS_HINT: &str =
 const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
 
 impl Call<'_> {
-    /// Offers the actions as tools. A wrong call is sent back once, and a model that has only called is asked for words.
+    /// Offers the actions as tools. An invalid call is sent back once for correction, and a model that has only called
+    /// tools is then asked for its line.
     pub(in crate::llm) async fn acting(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
@@ -26,18 +28,20 @@ impl Call<'_> {
         let mut choice = ActionChoice::new(wanted.prompt);
         let mut form = offer(wanted.prompt.actions());
         let mut said = self.round(&prompt, wanted, &form, &[]).await?;
-        let mut rounds = vec![answered(&said, &mut choice, 1)];
+        let mut rounds = vec![turn_with_results(&said, &mut choice, 1)];
+
         if choice.has_wrong_calls() {
-            // What the person has read stays the line.
+            // Text that the person has already seen remains the line.
             let watcher = wanted.watcher.filter(|_| said.text.is_empty());
             let again = self
                 .round(&prompt, LineWanted { watcher, ..wanted }, &form, &rounds)
                 .await;
             if let Ok(again) = again {
-                rounds.push(answered(&again, &mut choice, 2));
+                rounds.push(turn_with_results(&again, &mut choice, 2));
                 said = if said.text.is_empty() { again } else { said };
             }
         }
+
         let calls = choice.finish();
         if said.text.is_empty() {
             form.tool_choice = Some(ToolChoice::Never);
@@ -84,8 +88,8 @@ fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {
     }
 }
 
-/// A reply with the result of each call, as the next request has it.
-fn answered(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> PromptTurn {
+/// Converts a reply and the result of each of its calls to a turn for the next request.
+fn turn_with_results(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> PromptTurn {
     let results = choice.take(&said.calls);
     let uses = said
         .calls
@@ -97,10 +101,11 @@ fn answered(said: &Utterance, choice: &mut ActionChoice<'_>, round: u32) -> Prom
             if call.id.is_empty() {
                 call.id = format!("call{round}{number:04}");
             }
-            // Providers refuse a history whose arguments are no object.
+            // Providers reject a history in which a call's arguments are not an object.
             if serde_json::from_str::<serde_json::Map<_, _>>(&call.arguments).is_err() {
                 "{}".clone_into(&mut call.arguments);
             }
+
             let result =
                 result.map_or_else(|why| format!("Not done: {why}."), |()| ACCEPTED.to_owned());
             ToolUse { call, result }

@@ -1,4 +1,4 @@
-//! A model that takes no tools says its line first, and is then asked for its actions as JSON.
+//! A model that does not support tools says its line first, and is then asked for its actions as JSON.
 
 use super::choice::ActionChoice;
 use crate::llm::call::{Call, LineWanted, unfenced};
@@ -51,6 +51,7 @@ impl Call<'_> {
             });
             request
         };
+
         let choice = Mutex::new(ActionChoice::new(wanted.prompt));
         let read = |reply: &str| {
             choice
@@ -84,7 +85,7 @@ fn schema_of(actions: &[Arc<WorldAction>]) -> Value {
     })
 }
 
-/// A reply in another form counts as one wrong call.
+/// Parses the calls in a reply. A reply in any other format counts as one invalid call.
 fn calls_in(reply: &str) -> Vec<ToolCall> {
     let reply: Value = serde_json::from_str(unfenced(reply)).unwrap_or_default();
     let call = |chosen: &Value| ToolCall {

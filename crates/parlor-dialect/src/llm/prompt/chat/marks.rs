@@ -1,4 +1,4 @@
-//! Tells a model who of its listeners has not heard a line.
+//! Tells a model which of its listeners have not heard a line.
 
 use super::ChatLayout;
 use crate::llm::prompt::data;
@@ -8,7 +8,7 @@ use parlor_model::prompt::HearingMark;
 use std::collections::BTreeSet;
 
 impl ChatLayout<'_> {
-    /// What stands before the line with this index; nothing if all have heard it aloud.
+    /// Returns the mark that precedes the line with this index. It is empty if everybody heard the line spoken aloud.
     pub(super) fn mark_before(&self, index: usize) -> String {
         let Some(mark) = self.chat.marks.get(&index) else {
             return String::new();

@@ -1,8 +1,9 @@
-//! Memories get the room that the history doesn't need.
+//! Fits memories into the room that the history doesn't need.
 //!
-//! A past that fits stands whole in the system text. Of a longer one, what is in mind anyway stands there, and what the
-//! latest line brings to mind goes into the note. The note is paid for in full each time, so its share is limited, and
-//! the system text gives way to a growing history in a few large steps.
+//! If the whole past fits, it goes into the system text. Otherwise the system text gets the standing memories, and the
+//! note gets those that are relevant to the latest line. The note is never cached and costs the full price each time,
+//! so its share is limited. The system text yields room to a growing history in a few large steps, so that it rarely
+//! changes.
 
 use super::{ChatLayout, marks};
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
@@ -17,25 +18,25 @@ use std::collections::{BTreeMap, HashSet};
 /// What changes from line to line may take 1/n of the context, or this many tokens if that is more.
 const RELEVANT_SHARE: usize = 12;
 const RELEVANT_TOKENS_MIN: usize = 3_000;
-/// The system text leaves the history 1/n of its budget, and the next share once that is used up.
+/// The system text leaves the history 1/n of its budget, and moves on to the next n once that share is used up.
 const HISTORY_STEPS: [usize; 3] = [8, 2, 1];
-/// For the headings, and today's date.
+/// Tokens for the headings and today's date.
 const HEADINGS_TOKENS: usize = 40;
 /// Token limit for a line that is remembered from the world's own conversations.
 const RECOLLECTION_TOKENS_MAX: usize = 80;
 
 pub(in crate::llm) struct FittedMemories {
-    /// For the end of the system text.
+    /// The text that ends the system text.
     pub(super) standing: String,
-    /// For the note.
+    /// The parts that go into the note.
     pub(super) changing: Vec<String>,
-    /// The relevant lines that are in either.
+    /// The relevant lines that were included in either place.
     pub(in crate::llm) relevant_keys: Vec<LineKey>,
-    /// How many relevant lines are not.
+    /// The number of relevant lines that were left out.
     pub(super) dropped: usize,
 }
 
-/// Lines under the days on which they were said.
+/// Lines grouped by the day on which they were said.
 struct DatedLines<'a> {
     layout: &'a ChatLayout<'a>,
     days: BTreeMap<NaiveDate, Vec<(&'a RecalledLine, String)>>,
@@ -51,7 +52,7 @@ impl<'a> DatedLines<'a> {
         }
     }
 
-    /// Takes lines until one doesn't fit, so that none comes without those before it. Returns false in that case.
+    /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
         lines.into_iter().all(|line| {
             let day = self.layout.chat.memories.day_of(line.at);
@@ -102,7 +103,7 @@ impl<'a> DatedLines<'a> {
         self.days.values().flatten().map(|(line, _)| *line)
     }
 
-    /// Oldest first; `None` if there are none.
+    /// Formats the lines, oldest first. Returns `None` if there are none.
     fn text(mut self, title: &str) -> Option<String> {
         let days = std::mem::take(&mut self.days);
         let mut text = Some(title.to_owned()).filter(|_| !days.is_empty())?;
@@ -132,7 +133,7 @@ impl ChatLayout<'_> {
         lines.map(|(index, line)| self.cost(index, line)).sum()
     }
 
-    /// What memories have beside a history of this many tokens.
+    /// Returns the tokens available to memories next to a history of this many tokens.
     fn room_beside(&self, history: usize) -> usize {
         let room = self.memory_tokens + self.history_tokens.saturating_sub(history);
         room.min(self.memory_tokens_max)
@@ -143,8 +144,8 @@ impl ChatLayout<'_> {
         RELEVANT_TOKENS_MIN.max(self.limits.context_tokens_max as usize / RELEVANT_SHARE)
     }
 
-    /// What the system text has for lines, beside a summary of this many tokens. A talk that has outgrown its context
-    /// is cut back and grows again, and keeps all its room for that.
+    /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
+    /// history that has outgrown the context is repeatedly trimmed and grows again, so it keeps its whole budget.
     fn standing_room(&self, first: usize, summary: usize) -> usize {
         let used = self.history_used(first);
         let mut steps = HISTORY_STEPS
@@ -191,7 +192,7 @@ impl ChatLayout<'_> {
             standing = DatedLines::new(self);
             let standing_room = self.standing_room(room.lines_out_of_sight, estimate(&summary));
             standing.fill(&memories.standing, standing_room.min(left));
-            // Of a long line, another part may be relevant.
+            // A long line may appear twice, because a different part of it may be relevant.
             let mut placed: HashSet<_> = standing
                 .lines()
                 .map(|line| (line.key, &line.text))
@@ -209,6 +210,7 @@ impl ChatLayout<'_> {
         let keys = memories.relevant.iter().map(|line| line.key);
         let relevant_keys: Vec<_> = keys.filter(|key| in_sight.contains(key)).collect();
         dropped += memories.relevant.len() - relevant_keys.len();
+
         changing.extend(relevant.text("You remember this too; what is later counts more:"));
         let standing = standing.text("\n\nWhat you remember; what is later counts more:");
         FittedMemories {
@@ -219,7 +221,7 @@ impl ChatLayout<'_> {
         }
     }
 
-    /// It changes more often than the lines, so it stands behind them.
+    /// The summary changes more often than the remembered lines, so it comes after them.
     fn summary(&self) -> String {
         let summary = data::noted(&self.chat.memories.summary, &self.names);
         match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_tokens / 2)) {
@@ -228,7 +230,7 @@ impl ChatLayout<'_> {
         }
     }
 
-    /// What it recalls of its world's own conversations.
+    /// Formats what the character recalls from its world's own conversations.
     fn recollections(&self) -> Vec<String> {
         let prompt = self.prompt;
         let mut room = self.memory_tokens / if self.chat.in_session { 3 } else { 1 };

@@ -11,7 +11,7 @@ use parlor_model::{ChatTask, PromptLine};
 
 /// Facts take at most 1/n of the context.
 const FACTS_SHARE: usize = 5;
-/// Their room grows in steps of this many tokens, so that the history's beginning seldom moves.
+/// The room for facts grows in steps of this many tokens, so that the start of the history rarely moves.
 const FACTS_STEP: usize = 256;
 
 impl ChatLayout<'_> {
@@ -66,14 +66,15 @@ impl ChatLayout<'_> {
         format!("{NOTE_BEGINS} {}]", parts.join("\n"))
     }
 
-    /// A program that brings its own talk has its own idea of the time.
+    /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
     fn today(&self) -> Option<String> {
         let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
         let today = self.chat.memories.day_of(now);
         Some(today.format("Today is %A, %-d %B %Y.").to_string())
     }
 
-    /// What the owner of the talk wants kept in mind. It stands near the end, where models heed it most.
+    /// The note that the owner of the conversation wants kept in mind. It goes near the end, where models pay the most
+    /// attention.
     pub(super) fn authors_note(&self) -> Option<String> {
         let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
         let note = MacroValues::of(self.prompt).fill("authors_note", note);
@@ -94,7 +95,7 @@ impl ChatLayout<'_> {
                     "Some time has passed, and now you write to {whom} first. They have asked for it: \"{reason}\""
                 ))
             }
-            // Only the last word, written again, shows whether the reply stopped inside it.
+            // Having the model repeat the last word is the only way to tell whether the reply stopped inside that word.
             ChatTask::Continue if last.is_some_and(stops_at_word) => Some(
                 "Go on with your last reply. Begin with its last word, written in full, and repeat nothing else."
                     .to_owned(),
