@@ -1,4 +1,4 @@
-//! Builds this crate again when a file comes to the migrations, which are part of it.
+//! Rebuilds this crate when a migration is added or changed, because the migrations are compiled into it.
 
 fn main() {
     println!("cargo::rerun-if-changed=migrations");

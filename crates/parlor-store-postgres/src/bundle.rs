@@ -133,6 +133,7 @@ impl Bundles {
     ) -> ClearingRows {
         let mut held = self.held.lock();
         let mut taken = ClearingRows::default();
+
         for id in ids {
             match held.of.remove(&id) {
                 Some(bundle) => taken.held.push((id, bundle)),
@@ -143,10 +144,12 @@ impl Bundles {
             let bundle = held.of.remove(&id);
             taken.held.extend(bundle.map(|bundle| (id, bundle)));
         }
+
         let mut touched: BTreeMap<i64, u32> = BTreeMap::new();
         for (_, bundle) in &taken.held {
             *touched.entry(*bundle).or_default() += 1;
         }
+
         for (id, rows) in touched {
             let Some(state) = held.bundles.get_mut(&id) else {
                 continue;
@@ -260,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bundle_goes_with_its_last_row() {
+    fn a_bundle_is_deleted_with_its_last_row() {
         let bundles = bundles();
         let first = take(&bundles, &[event(1), event(9)]);
         assert_eq!(
@@ -274,7 +277,7 @@ mod tests {
     }
 
     #[test]
-    fn of_two_clearings_at_once_the_one_that_ends_last_deletes_the_bundle() {
+    fn the_last_of_two_concurrent_clearings_deletes_the_bundle() {
         let bundles = bundles();
         let one = take(&bundles, &[event(1)]);
         let other = take(&bundles, &[event(2)]);

@@ -1,4 +1,4 @@
-//! Appends lines to chats, each with the event that tells of it.
+//! Appends lines to chats, each with the event that announces it.
 
 use crate::connection::TimedConnection;
 use crate::decode::decode;
@@ -33,6 +33,7 @@ impl SessionAppends for PostgresStore {
         if lines.is_empty() {
             return Ok(Vec::new());
         }
+
         if lines
             .iter()
             .any(|line| line.care.is_some() || !line.plot.is_empty())
@@ -45,6 +46,7 @@ impl SessionAppends for PostgresStore {
                 })
                 .await;
         }
+
         let mut connection = self.warm_connection(WHAT).await?;
         let appended = append(&mut connection, &lines).await;
         let appended = appended.map_err(|error| self.failed(WHAT, &error))?;
@@ -70,7 +72,7 @@ async fn append(
     append_results(connection, lines, &rows, all_fresh).await
 }
 
-/// Appends lines of which some have a mark of care or a plot, inside a transaction, which the fast path is spared.
+/// Appends lines of which some have a care mark or plot changes. This needs a transaction, which the fast path avoids.
 async fn append_marked(
     connection: &mut TimedConnection,
     lines: &[NewLine],
@@ -79,6 +81,7 @@ async fn append_marked(
     let append = bind_lines(query!(APPEND_SQL), lines, &events);
     let rows = append.fetch_all(&mut *connection).await?;
     let appended = append_results(connection, lines, &rows, false).await?;
+
     for (new, appended) in lines.iter().zip(&appended) {
         if let (Some(changes), AppendResult::Added(..)) = (new.changes(), appended) {
             connection
@@ -122,6 +125,7 @@ async fn append_results(
             })
         };
     }
+
     // A line that already existed may have been edited since.
     for (new, appended) in lines.iter().zip(&mut appended) {
         if let AppendResult::Duplicate(known) = appended {

@@ -1,4 +1,4 @@
-//! Gives PostgreSQL's rows to the decoder of `parlor-store-sql`.
+//! Adapts PostgreSQL's rows to the decoder of `parlor-store-sql`.
 
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_store_sql::{ColumnReader, DecodeRow, SqlColumn, SqlError, SqlResult};
@@ -20,7 +20,7 @@ pub(crate) fn column(row: &PgRow, at: usize) -> Result<SqlColumn<'_>> {
     }
     Ok(match value.type_info().name() {
         "TEXT" | "JSON" | "NAME" => SqlColumn::Text(get::<&str>(&value)?.into()),
-        // It begins with the version of its format.
+        // Binary JSONB begins with a version byte.
         "JSONB" => SqlColumn::Text(get::<&str>(&value)?.trim_start_matches('\u{1}').into()),
         "UUID" | "BYTEA" => SqlColumn::Bytes(get::<&[u8]>(&value)?.into()),
         "INT8" => SqlColumn::Integer(get(&value)?),

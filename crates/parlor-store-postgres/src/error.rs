@@ -27,9 +27,9 @@ pub(crate) fn is_disconnect(error: &Error) -> bool {
 pub(crate) fn port_error(what: &str, error: &Error) -> PortError {
     // A certificate error arrives as a socket error.
     if matches!(error, Error::Tls(_)) || error.to_string().contains("invalid peer certificate") {
-        let mend = "if the server's certificate comes from a private authority, as with Amazon RDS and Google \
+        let remedy = "if the server's certificate comes from a private authority, as with Amazon RDS and Google \
                     Cloud SQL, add &sslrootcert=FILE to the store's URL";
-        return PortError::terminal(what, format_args!("{error}: {mend}"));
+        return PortError::terminal(what, format_args!("{error}: {remedy}"));
     }
     if is_retryable(error) {
         return PortError::retryable(what, error);
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lost_connection_passes_and_a_wrong_answer_does_not() {
+    fn a_lost_connection_is_retryable_and_an_unexpected_result_is_not() {
         let lost = Error::Io(std::io::ErrorKind::ConnectionReset.into());
         assert!(port_error("can't commit", &lost).is_retryable());
         assert!(port_error("can't commit", &Error::PoolTimedOut).is_retryable());

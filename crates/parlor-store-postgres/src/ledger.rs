@@ -140,10 +140,12 @@ impl<'a> Ledger<'a> {
                 self.clears.insert(*id);
             }
         }
+
         self.is_stale = (step.follows && self.is_stale) || !self.holds(step);
         if self.is_stale {
             return Ok(CommitOutcome::Stale);
         }
+
         let mut ended = Vec::new();
         for conversation in &step.opened {
             if self.open(conversation) && !conversation.is_active() {
@@ -157,6 +159,7 @@ impl<'a> Ledger<'a> {
         for conversation in ended {
             self.log("closed", conversation.clone());
         }
+
         for row in &step.sends {
             self.clears.remove(&row.envelope.id);
             self.sends.insert(row.envelope.id, row);
@@ -215,6 +218,7 @@ impl<'a> Ledger<'a> {
         if !self.present.insert(message.id) {
             return Ok(());
         }
+
         let place = self.next_place();
         let home = self.entries.get_mut(&message.conversation_id);
         let (entry, mark) = home.ok_or(OrphanMessage(message.id, message.conversation_id))?;
@@ -223,6 +227,7 @@ impl<'a> Ledger<'a> {
         entry.asides += i64::from(message.kind == MessageKind::Aside);
         entry.since = entry.since.min(message.created_at);
         entry.until = entry.until.max(message.created_at);
+
         let numbered_here = matches!(guard, Guard::Aside { .. });
         self.said.push(LedgerMessage {
             message,

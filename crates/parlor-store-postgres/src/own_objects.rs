@@ -1,4 +1,4 @@
-//! Tells Parlor's own objects from those of other programs, which may share its database and even its schema.
+//! Distinguishes Parlor's own objects from those of other programs, which may share its database and even its schema.
 
 use crate::schema;
 use crate::store::PostgresStore;

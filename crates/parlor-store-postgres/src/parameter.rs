@@ -1,4 +1,4 @@
-//! The parameters of statements: `query!(LIST_SQL, world, limit)` binds each as the tables store it.
+//! Statement parameters. `query!(LIST_SQL, world, limit)` binds each value in the form in which the tables store it.
 
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::Username;

@@ -62,6 +62,7 @@ impl Connector {
             }
             Self::through_pooler(bare, &settings).await
         });
+
         let late = |_| PortError::retryable(&what, format!("no answer in {CONNECT_TIMEOUT:?}"));
         let found = found.await.map_err(late)?;
         found.map_err(|error| port_error(&what, &error))
@@ -90,6 +91,7 @@ impl Connector {
                 ..Self::direct(options)
             });
         }
+
         let begin =
             set(settings, true).map_or_else(|| "BEGIN".to_owned(), |set| format!("BEGIN; {set}"));
         let prepares = tracks_statements(&mut first).await?;
@@ -98,6 +100,7 @@ impl Connector {
             prepared_statements = prepares,
             "PostgreSQL is behind a pooler that lends connections by transaction"
         );
+
         if !prepares {
             options = options.statement_cache_capacity(0);
         }
@@ -161,6 +164,7 @@ async fn is_transaction_mode(
     let Ok(mut second) = within(PING_MAX, options.connect()).await else {
         return Ok(false);
     };
+
     for _ in 0..ROUNDS {
         let Ok(other) = within(PING_MAX, backend(&mut second)).await else {
             return Ok(false);
@@ -191,6 +195,7 @@ async fn tracks_statements(connection: &mut PgConnection) -> Result<bool, Error>
         Err(Error::Database(_)) => return transaction.rollback().await.map(|()| false),
         Err(error) => return Err(error),
     };
+
     let keeps = name.starts_with(NAMED_BY_POOLER);
     if !keeps {
         // The statement would get in the way of the next client on this server connection.
@@ -232,6 +237,7 @@ pub(crate) fn settings_of(options: &str) -> Vec<(String, String)> {
             word.extend(letter);
         }
     }
+
     let setting = |word: &String| {
         let word = word.strip_prefix("-c").unwrap_or(word);
         let (name, value) = word.trim_start_matches('-').split_once('=')?;
@@ -269,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_url_keeps_all_but_its_settings() {
+    fn only_the_settings_are_removed_from_a_url() {
         let url = "postgres://h/db?sslmode=require&options[jit]=on&options=-c%20a%3Db&user=ross";
         assert_eq!(
             without_settings(url),

@@ -55,7 +55,7 @@ pub(crate) fn json_text(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("strings, numbers and lists of strings always serialise")
 }
 
-/// A count as a `bigint`, as large as that can be.
+/// Converts a count to a `bigint`, saturating at its maximum.
 pub(crate) fn bigint(count: impl TryInto<i64>) -> i64 {
     count.try_into().unwrap_or(i64::MAX)
 }
@@ -80,7 +80,7 @@ pub(crate) fn word<T: StoredEnum>(text: &str) -> Result<T, Error> {
     T::of_word(text).ok_or_else(|| strange(std::any::type_name::<T>(), text))
 }
 
-/// Something is in the tables that this program never writes.
+/// The error for a stored value that this program never writes.
 pub(crate) fn strange(what: &str, value: &str) -> Error {
     Error::Decode(format!("the database holds '{value}', which is not a valid {what}").into())
 }

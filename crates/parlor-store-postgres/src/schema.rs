@@ -71,8 +71,8 @@ pub(crate) fn sql_of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Vec<&'static
     Ok(all)
 }
 
-/// One process migrates at a time. A session remembers that a schema was missing until it next locks a table, so
-/// without the second statement it would create the schema that the process before it has just created.
+/// Lets only one process migrate at a time. A session caches that a schema is missing until it next locks a table.
+/// Without the second statement, it would try to create the schema that the previous process has just created.
 const LOCK_SQL: &str = "
 SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0));
 SELECT FROM pg_catalog.pg_namespace LIMIT 0";
@@ -124,11 +124,13 @@ impl PostgresStore {
         if let Some(schema) = &self.schema {
             migrator.create_schema(schema.to_string());
         }
+
         let result = match self.pooler_begin() {
             None => migrator.run_direct(None, &mut connection, false).await,
             Some(begin) => migrate_at_once(&mut connection, begin, &mut migrator).await,
         };
         result.map_err(|error| self.migration_failed(WHAT, error))?;
+
         let failed = |error| self.failed(WHAT, &error);
         let adopted = adopt_log(&mut connection, self.begin_sql()).await;
         let adopted = adopted.map_err(failed)?;

@@ -1,7 +1,7 @@
-//! A connection kept at hand between statements that follow each other closely.
+//! Keeps one connection out of the pool between statements that follow each other closely.
 //!
-//! The pool pings each connection that comes back, and lends its connections in turn. For a small statement every few
-//! milliseconds that is a second round trip, and a server process whose caches are cold.
+//! The pool pings every connection that is returned, and hands out its connections in rotation. For a small statement
+//! that runs every few milliseconds, that means a second round trip and a server process with cold caches.
 
 use crate::connection::TimedConnection;
 use parking_lot::Mutex;
@@ -13,7 +13,7 @@ const KEPT_FOR: Duration = Duration::from_millis(250);
 
 type SpareSlot = Mutex<Option<Box<TimedConnection>>>;
 
-/// The slot belongs to a timer, and ends with it.
+/// The slot is owned by a timer task, and is dropped when the timer fires.
 #[derive(Default)]
 pub(crate) struct SpareConnection(Mutex<Weak<SpareSlot>>);
 

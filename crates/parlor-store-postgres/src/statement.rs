@@ -1,7 +1,7 @@
-//! Statements, from taking a connection to reporting what went wrong.
+//! Helpers that run a statement, from taking a connection to converting its error.
 //!
-//! The store's methods take `what` ("can't list bots"), with which the error begins. What runs inside ends in a plain
-//! `.await?`.
+//! The store's methods take `what` ("can't list bots"), which becomes the start of the error message. The code that
+//! they run can therefore use a plain `.await?`.
 
 use crate::connection::{TimedConnection, Transaction};
 use crate::parameter::Query;
@@ -33,7 +33,7 @@ impl PostgresStore {
         done.map_err(|error| self.failed(what, &error))
     }
 
-    /// The rows of a statement, each as `read` makes it.
+    /// Runs a statement and converts each row with `read`.
     pub(crate) async fn rows<T>(
         &self,
         what: &str,
@@ -45,7 +45,7 @@ impl PostgresStore {
         read.map_err(|error| self.failed(what, &error))
     }
 
-    /// The row of a statement that gives at most one.
+    /// Runs a statement that returns at most one row.
     pub(crate) async fn row<T>(
         &self,
         what: &str,
@@ -55,7 +55,7 @@ impl PostgresStore {
         Ok(self.rows(what, statement, read).await?.pop())
     }
 
-    /// The row of a statement that always gives one.
+    /// Runs a statement that always returns one row.
     pub(crate) async fn one_row<T>(
         &self,
         what: &str,

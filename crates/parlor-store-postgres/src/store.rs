@@ -242,9 +242,11 @@ fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnect
         .into_iter()
         .filter(|(name, _)| !given.iter().any(|(set, _)| set == name));
     let connect = connect.options(missing);
+
     let Some(schema) = &options.schema else {
         return Ok(connect);
     };
+
     let good = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_';
     let starts_well = schema.starts_with(|c: char| c.is_ascii_lowercase() || c == '_');
     if !starts_well || !schema.chars().all(good) || schema.len() > SCHEMA_BYTES_MAX {
@@ -283,7 +285,8 @@ fn pool_options(
         })
         .max_connections(options.connections_max.max(1))
         .acquire_timeout(options.acquire_timeout)
-        // The pool would warn of each slow wait, thousands of times when a crowd connects. A wait that fails is logged.
+        // The pool would log a warning for every slow wait, which means thousands when many people connect at once. A
+        // wait that fails is still logged.
         .acquire_slow_threshold(Duration::MAX)
         // A round trip before every statement would double the latency, so only ping connections that have been idle
         // for long or predate the last disconnect.

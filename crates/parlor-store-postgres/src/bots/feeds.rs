@@ -21,7 +21,7 @@ const TRIES_MAX: usize = 5;
 
 /// Serializes posts to a feed, even before the feed exists.
 const LOCK_SQL: &str = "SELECT pg_advisory_xact_lock(hashtextextended($1::text, 20))";
-const IS_THERE_SQL: &str = "SELECT EXISTS (SELECT 1 FROM posts WHERE id = $1)";
+const EXISTS_SQL: &str = "SELECT EXISTS (SELECT 1 FROM posts WHERE id = $1)";
 /// Locks the feed, so that it can't be closed before the post is added.
 const FEED_SQL: &str =
     "SELECT exchanges, status FROM conversations WHERE id = $1 FOR NO KEY UPDATE";
@@ -116,12 +116,14 @@ impl Feeds for PostgresStore {
                 }
                 Err(error) => return Err(self.failed(WHAT, &error)),
             };
+
             let steps = post.effects(on_feed);
             if self.finish(transaction, &steps, true).await?.is_some() {
                 self.tick();
                 return Ok(PostResult::Posted);
             }
         }
+
         let reason = "other processes keep opening the same feed";
         Err(PortError::retryable(WHAT, reason))
     }
@@ -192,10 +194,11 @@ async fn insert_post(
     let id = post.message.id.0;
     let feed = post.feed.id.0;
     connection.run(query!(LOCK_SQL, feed.to_string())).await?;
-    let is_there: bool = connection.one_row(query!(IS_THERE_SQL, id), first).await?;
-    if is_there {
+    let exists: bool = connection.one_row(query!(EXISTS_SQL, id), first).await?;
+    if exists {
         return Ok(Err(PostResult::Duplicate));
     }
+
     let found: Option<(i64, String)> = connection.row(query!(FEED_SQL, feed), decode).await?;
     let on_feed = match found {
         Some((_, status)) if matches!(word(&status)?, ConversationStatus::Closed) => {
@@ -204,6 +207,7 @@ async fn insert_post(
         Some((exchanges, _)) => Some(count(exchanges)?),
         None => None,
     };
+
     let insert = query!(
         INSERT_SQL,
         id,
@@ -216,6 +220,7 @@ async fn insert_post(
         post.about,
     );
     connection.run(insert).await?;
+
     let counted = match post.kind {
         PostKind::Post => return Ok(Ok(on_feed)),
         PostKind::Reply => COUNT_REPLY_SQL,

@@ -1,4 +1,4 @@
-//! Writes a run's batches, each as a whole.
+//! Writes the results of a run's batches. Each batch is written completely or not at all.
 
 use super::copy::Copy;
 use crate::connection::within;
@@ -17,7 +17,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 /// Locks the batches that are not done; $1 run, $2 numbers.
-const LEFT_SQL: &str = "
+const LOCK_PENDING_SQL: &str = "
 SELECT number FROM generation_batches
 WHERE run_id = $1 AND number = ANY ($2) AND tally IS NULL ORDER BY number FOR UPDATE";
 /// Also clears the batch's range of owners, which is no longer needed.
@@ -38,7 +38,7 @@ FROM unnest($2::uuid[], $3::smallint[], $4::bigint[], $5::text[], $6::bigint[], 
     AS u (owner, number, version, mood, unhappy_count, activity, busy_until, mood_before)
 WHERE c.world = $1 AND c.owner = u.owner AND c.mood = u.mood_before AND c.number = u.number
     AND c.version = u.version";
-const LEAVE_SQL: &str = "
+const RUN_AWAY_SQL: &str = "
 WITH gone AS (
     DELETE FROM companions c
     USING unnest($2::uuid[], $3::smallint[], $4::bigint[], $5::text[])
@@ -56,7 +56,7 @@ UPDATE households h SET ties = coalesce(u.ties, h.ties), talks = coalesce(u.talk
 FROM unnest($2::uuid[], $3::bytea[], $4::bytea[]) AS u (owner, ties, talks)
 WHERE h.world = $1 AND h.owner = u.owner";
 /// $1 world, $2 owners. Locks the households that exist against deletion.
-const HERE_SQL: &str = "
+const LOCK_HOUSEHOLDS_SQL: &str = "
 SELECT owner FROM households WHERE world = $1 AND owner = ANY ($2) ORDER BY owner FOR KEY SHARE";
 const COINS_SQL: &str = "
 WITH found AS (SELECT * FROM unnest($1::uuid[], $2::bigint[], $3::text[]) AS u (owner, coins, key)),
@@ -65,8 +65,8 @@ paid AS (
     SELECT owner, key, coins, $4 FROM found
 )
 UPDATE accounts a SET coins = a.coins + found.coins FROM found WHERE a.id = found.owner";
-/// Reserves a block of log positions. Nothing is logged there, but lists are ordered by them.
-const PLACES_SQL: &str = "SELECT nextval('change_batches') * 65536";
+/// Reserves a block of `seq` values. These rows are not in the log of changes, but lists are ordered by `seq`.
+const RESERVE_SEQS_SQL: &str = "SELECT nextval('change_batches') * 65536";
 
 const CONVERSATIONS: &str = "conversations (id, seq, world, kind, status, participants, topic, \
     exchanges, carried, message_count, aside_count, messages_since, messages_until, xact, \
@@ -98,14 +98,20 @@ impl PostgresStore {
             .iter()
             .map(|batch| i64::from(batch.number))
             .collect();
-        let find_left = bind!(sqlx::query_scalar(LEFT_SQL), run.id, array(&numbers));
+        let lock_pending = bind!(
+            sqlx::query_scalar(LOCK_PENDING_SQL),
+            run.id,
+            array(&numbers)
+        );
+
         let written = self.with_transaction(WHAT, |mut transaction| async move {
-            let left: Vec<i64> = find_left.fetch_all(&mut *transaction).await?;
-            batches.retain(|batch| left.contains(&i64::from(batch.number)));
+            let pending: Vec<i64> = lock_pending.fetch_all(&mut *transaction).await?;
+            batches.retain(|batch| pending.contains(&i64::from(batch.number)));
             let is_current = within(WRITE_MAX, write(&mut transaction, run, &batches)).await?;
             transaction.commit_if(is_current).await?;
             Ok(is_current.then(|| batches.iter().map(|batch| batch.number).collect()))
         });
+
         if let Some(written) = written.await? {
             return Ok(BulkOutcome::Applied(written));
         }
@@ -129,9 +135,11 @@ async fn write(
     if !is_current {
         return Ok(false);
     }
+
     copy_talks(connection, run, &people).await?;
     insert_notices(connection, run, &people).await?;
     pay_coins(connection, run, &people).await?;
+
     let tallies = batches.iter().map(|batch| json_text(&batch.tally));
     let numbers = batches.iter().map(|batch| batch.number);
     let statement = query!(DONE_SQL, run.id, array(numbers), array(tallies));
@@ -151,15 +159,16 @@ async fn update_companions(
     if changes.is_empty() {
         return Ok(true);
     }
+
     let all = || changes.iter();
-    let strikes: Vec<i64> = all().map(|c| i64::from(c.unhappy_count)).collect();
+    let unhappy_counts: Vec<i64> = all().map(|c| i64::from(c.unhappy_count)).collect();
     let done = sqlx::query(CHANGE_SQL)
         .bind(run.world.as_str())
         .bind(owners)
         .bind(all().map(|c| i16::from(c.number)).collect::<Vec<_>>())
         .bind(all().map(|c| c.version).collect::<Vec<_>>())
         .bind(all().map(|c| c.mood.as_str()).collect::<Vec<_>>())
-        .bind(strikes)
+        .bind(unhappy_counts)
         .bind(all().map(|c| c.activity.as_str()).collect::<Vec<_>>())
         .bind(all().map(|c| c.busy_until).collect::<Vec<_>>())
         .bind(all().map(|c| c.mood_before.as_str()).collect::<Vec<_>>())
@@ -180,8 +189,9 @@ async fn move_runaways(
     if runaways.is_empty() {
         return Ok(true);
     }
+
     let all = || runaways.iter();
-    let done = sqlx::query(LEAVE_SQL)
+    let done = sqlx::query(RUN_AWAY_SQL)
         .bind(run.world.as_str())
         .bind(owners)
         .bind(all().map(|r| i16::from(r.number)).collect::<Vec<_>>())
@@ -199,11 +209,12 @@ async fn update_ties(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let changed = || people.iter().filter(|person| remembers(person));
+    let changed = || people.iter().filter(|person| has_new_ties_or_talks(person));
     let owners: Vec<Uuid> = changed().map(|person| person.owner.0).collect();
     if owners.is_empty() {
         return Ok(true);
     }
+
     let ties = changed().map(|person| person.ties.as_deref().map(Tie::to_bytes));
     let talks = changed().map(|person| person.talks.as_deref().map(PastTalk::to_bytes));
     let done = sqlx::query(TIES_SQL)
@@ -217,7 +228,7 @@ async fn update_ties(
 }
 
 /// True if the bonds or the past talks have changed.
-fn remembers(person: &HouseholdResult) -> bool {
+fn has_new_ties_or_talks(person: &HouseholdResult) -> bool {
     person.ties.is_some() || person.talks.is_some()
 }
 
@@ -230,12 +241,12 @@ async fn owners_exist(
 ) -> Result<bool, Error> {
     let unchanged = people
         .iter()
-        .filter(|person| person.talk.is_some() && !remembers(person));
+        .filter(|person| person.talk.is_some() && !has_new_ties_or_talks(person));
     let owners: Vec<Uuid> = unchanged.map(|person| person.owner.0).collect();
     if owners.is_empty() {
         return Ok(true);
     }
-    let find = query!(HERE_SQL, &run.world, array(&owners));
+    let find = query!(LOCK_HOUSEHOLDS_SQL, &run.world, array(&owners));
     let found = find.fetch_all(connection).await?;
     Ok(found.len() == owners.len())
 }
@@ -245,56 +256,23 @@ async fn copy_talks(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<(), Error> {
-    let mut conversations = Copy::new();
-    let mut messages = Copy::new();
-    let mut participants = Copy::new();
-    let base: i64 = sqlx::query_scalar(PLACES_SQL)
+    let mut conversations = Copy::new(CONVERSATIONS);
+    let mut messages = Copy::new(MESSAGES);
+    let mut participants = Copy::new(PARTICIPANTS);
+    let mut seq: i64 = sqlx::query_scalar(RESERVE_SEQS_SQL)
         .fetch_one(&mut *connection)
         .await?;
-    let mut place = base;
+
     for person in people {
         let Some(talk) = &person.talk else { continue };
-        add_conversation(&mut conversations, run, person, talk, place);
-        place += 1;
-        for (number, line) in (1_i32..).zip(&talk.lines) {
-            let names = || talk.participants.iter().map(|p| p.name.as_str());
-            let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
-            messages.row(17);
-            messages.uuid(talk.id.0);
-            messages.int8(i64::from(number));
-            messages.time(line_time(run.at, number));
-            messages.uuid(MessageId::derive(talk.id.0, &number.to_string()).0);
-            messages.int8(place);
-            messages.text(run.world.as_str());
-            messages.text("group");
-            messages.int8(i64::from(number));
-            messages.text(name(line.speaker));
-            messages.texts(std::iter::once(name(line.to)));
-            messages.text(&line.text);
-            messages.text("line");
-            messages.text("ai");
-            messages.float8(line.sentiment);
-            messages.texts(std::iter::empty());
-            messages.boolean(false);
-            messages.texts(names());
-            place += 1;
-        }
-        for (number, participant) in (0_i16..).zip(&talk.participants) {
-            participants.row(8);
-            participants.uuid(talk.id.0);
-            participants.int2(number);
-            participants.uuid(participant.companion);
-            participants.text(participant.character.as_str());
-            participants.text(&participant.name);
-            #[expect(clippy::cast_possible_truncation, reason = "-1 to 1")]
-            participants.float4(participant.opinion as f32);
-            participants.text(participant.before.as_str());
-            participants.text(participant.after.as_str());
-        }
+        add_conversation(&mut conversations, run, person, talk, seq);
+        seq = add_messages(&mut messages, run, talk, seq + 1);
+        add_participants(&mut participants, talk);
     }
-    conversations.send(connection, CONVERSATIONS).await?;
-    messages.send(connection, MESSAGES).await?;
-    participants.send(connection, PARTICIPANTS).await
+
+    conversations.send(connection).await?;
+    messages.send(connection).await?;
+    participants.send(connection).await
 }
 
 /// The time of a line: `number` milliseconds after the start.
@@ -302,35 +280,83 @@ fn line_time(at: DateTime<Utc>, number: i32) -> DateTime<Utc> {
     at + TimeDelta::milliseconds(i64::from(number))
 }
 
+/// Adds a row with the columns of [`CONVERSATIONS`].
 fn add_conversation(
     rows: &mut Copy,
     run: &GenerationRun,
     person: &HouseholdResult,
     talk: &BulkTalk,
-    place: i64,
+    seq: i64,
 ) {
     let lines = i32::try_from(talk.lines.len()).unwrap_or(i32::MAX);
-    rows.row(19);
-    rows.uuid(talk.id.0);
-    rows.int8(place);
-    rows.text(run.world.as_str());
-    rows.text("group");
-    rows.text("CLOSED");
-    rows.texts(talk.participants.iter().map(|p| p.name.as_str()));
-    rows.text(&talk.topic);
-    rows.int8(i64::from(lines));
-    rows.int8(0);
-    rows.int8(i64::from(lines));
-    rows.int8(0);
-    rows.time(line_time(run.at, 1.min(lines)));
-    rows.time(line_time(run.at, lines));
-    // None of its changes are in the log.
-    rows.int8(0);
-    rows.time(run.at);
-    rows.time(line_time(run.at, lines));
-    rows.uuid(person.owner.0);
-    rows.uuid(run.id);
-    rows.text(&serde_json::to_string(&talk.details).unwrap_or_default());
+    let names = talk.participants.iter().map(|p| p.name.as_str());
+    let details = serde_json::to_string(&talk.details).unwrap_or_default();
+
+    rows.start_row();
+    rows.uuid(talk.id.0); // id
+    rows.int8(seq); // seq
+    rows.text(run.world.as_str()); // world
+    rows.text("group"); // kind
+    rows.text("CLOSED"); // status
+    rows.texts(names); // participants
+    rows.text(&talk.topic); // topic
+    rows.int8(i64::from(lines)); // exchanges
+    rows.int8(0); // carried
+    rows.int8(i64::from(lines)); // message_count
+    rows.int8(0); // aside_count
+    rows.time(line_time(run.at, 1.min(lines))); // messages_since
+    rows.time(line_time(run.at, lines)); // messages_until
+    rows.int8(0); // xact: none of the conversation's changes are in the log
+    rows.time(run.at); // created_at
+    rows.time(line_time(run.at, lines)); // ended_at
+    rows.uuid(person.owner.0); // owner
+    rows.uuid(run.id); // run_id
+    rows.text(&details); // details
+}
+
+/// Adds a row with the columns of [`MESSAGES`] for each line, starting at `seq`. Returns the next unused `seq`.
+fn add_messages(rows: &mut Copy, run: &GenerationRun, talk: &BulkTalk, mut seq: i64) -> i64 {
+    let names = || talk.participants.iter().map(|p| p.name.as_str());
+    let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
+
+    for (number, line) in (1_i32..).zip(&talk.lines) {
+        rows.start_row();
+        rows.uuid(talk.id.0); // conversation_id
+        rows.int8(i64::from(number)); // position
+        rows.time(line_time(run.at, number)); // created_at
+        rows.uuid(MessageId::derive(talk.id.0, &number.to_string()).0); // id
+        rows.int8(seq); // seq
+        rows.text(run.world.as_str()); // world
+        rows.text("group"); // conversation_kind
+        rows.int8(i64::from(number)); // line_order
+        rows.text(name(line.speaker)); // sender
+        rows.texts(std::iter::once(name(line.to))); // recipients
+        rows.text(&line.text); // body
+        rows.text("line"); // kind
+        rows.text("ai"); // role
+        rows.float8(line.sentiment); // sentiment
+        rows.texts(std::iter::empty()); // heard_from
+        rows.boolean(false); // fallback
+        rows.texts(names()); // audience
+        seq += 1;
+    }
+    seq
+}
+
+/// Adds a row with the columns of [`PARTICIPANTS`] for each participant.
+fn add_participants(rows: &mut Copy, talk: &BulkTalk) {
+    for (place, participant) in (0_i16..).zip(&talk.participants) {
+        rows.start_row();
+        rows.uuid(talk.id.0); // conversation_id
+        rows.int2(place); // place
+        rows.uuid(participant.companion); // companion_id
+        rows.text(participant.character.as_str()); // character
+        rows.text(&participant.name); // name
+        #[expect(clippy::cast_possible_truncation, reason = "-1 to 1")]
+        rows.float4(participant.opinion as f32); // opinion
+        rows.text(participant.before.as_str()); // mood_before
+        rows.text(participant.after.as_str()); // mood_after
+    }
 }
 
 async fn insert_notices(
@@ -347,6 +373,7 @@ async fn insert_notices(
     if all().next().is_none() {
         return Ok(());
     }
+
     let statement = query!(
         NOTIFY_SQL,
         &run.world,
@@ -376,6 +403,7 @@ async fn pay_coins(
     if found().next().is_none() {
         return Ok(());
     }
+
     let statement = query!(
         COINS_SQL,
         array(found().map(|(owner, _)| owner)),

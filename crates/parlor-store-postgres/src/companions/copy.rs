@@ -15,22 +15,27 @@ const EPOCH_MICROS: i64 = 946_684_800_000_000;
 
 /// Rows to be copied into a table.
 pub(super) struct Copy {
+    /// The table and its columns, as "table (column, column)".
+    into: &'static str,
+    columns: i16,
     bytes: Vec<u8>,
     rows: usize,
 }
 
 impl Copy {
-    pub(super) fn new() -> Self {
+    pub(super) fn new(into: &'static str) -> Self {
         Self {
+            into,
+            columns: i16::try_from(into.split(',').count()).unwrap_or(i16::MAX),
             bytes: HEADER.to_vec(),
             rows: 0,
         }
     }
 
-    /// Begins a row of this many fields.
-    pub(super) fn row(&mut self, fields: i16) {
+    /// Starts a row. The caller must then add one field for each column, in order.
+    pub(super) fn start_row(&mut self) {
         self.rows += 1;
-        self.bytes.extend_from_slice(&fields.to_be_bytes());
+        self.bytes.extend_from_slice(&self.columns.to_be_bytes());
     }
 
     fn field(&mut self, bytes: &[u8]) {
@@ -85,12 +90,15 @@ impl Copy {
         let count = i32::try_from(texts.clone().count()).unwrap_or(i32::MAX);
         let bytes: usize = texts.clone().map(|text| 4 + text.len()).sum();
         if count == 0 {
+            // An array's header holds the number of dimensions, a flag for nulls and the element type. For each
+            // dimension, its length and lower bound follow.
             self.length(12);
             for number in [0, 0, TEXT_OID] {
                 self.bytes.extend_from_slice(&number.to_be_bytes());
             }
             return;
         }
+
         self.length(20 + bytes);
         for number in [1, 0, TEXT_OID, count, 1] {
             self.bytes.extend_from_slice(&number.to_be_bytes());
@@ -98,17 +106,13 @@ impl Copy {
         texts.for_each(|text| self.text(text));
     }
 
-    /// Copies the rows; `into` is "table (columns)".
-    pub(super) async fn send(
-        mut self,
-        connection: &mut PgConnection,
-        into: &'static str,
-    ) -> Result<(), Error> {
+    /// Copies the rows into the table.
+    pub(super) async fn send(mut self, connection: &mut PgConnection) -> Result<(), Error> {
         if self.rows == 0 {
             return Ok(());
         }
         self.bytes.extend_from_slice(TRAILER);
-        let statement = format!("COPY {into} FROM STDIN (FORMAT binary)");
+        let statement = format!("COPY {} FROM STDIN (FORMAT binary)", self.into);
         let mut copy = connection.copy_in_raw(&statement).await?;
         match copy.send(self.bytes).await {
             Ok(_) => copy.finish().await.map(|_| ()),

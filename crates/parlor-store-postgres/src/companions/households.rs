@@ -1,4 +1,4 @@
-//! People with their companions, as a run reads them: whole ranges of owners at a time.
+//! Reads people with their companions for a run, a whole range of owners at a time.
 
 use super::rows::{companion, companion_columns};
 use crate::connection::TimedConnection;
@@ -38,6 +38,7 @@ pub(super) async fn households(
     let households: Result<Vec<Household>, Error> = rows.iter().map(household).collect();
     let mut households = households?;
     households.sort_unstable_by_key(|household| household.owner.0);
+
     let find = query!(COMPANIONS_SQL, world, array(&first), array(&last));
     let rows = find.fetch_all(connection).await?;
     let mut place = 0;
@@ -51,6 +52,7 @@ pub(super) async fn households(
         }
         households[place].companions.push(companion(row, 1)?);
     }
+
     for household in &mut households {
         household
             .companions

@@ -30,7 +30,7 @@ const BEGIN_SQL: &str = "
 INSERT INTO generation_runs (id, world, ordinal, seed, at, due_at, percent, planned, status)
 VALUES ($1, $2, $3, $4, $5, $6, $7, 0, 'running')";
 /// $1 run, $2 world, $3 people per batch, $4 maximum number of people, $5 only this owner.
-const CUT_SQL: &str = "
+const CREATE_BATCHES_SQL: &str = "
 WITH people AS (
     SELECT owner, (row_number() OVER (ORDER BY owner) - 1) / $3 AS number
     FROM households WHERE world = $2 AND ($5::uuid IS NULL OR owner = $5)
@@ -170,6 +170,7 @@ impl Generation for PostgresStore {
             let find = bind!(sqlx::query_as(CLAIM_SQL), run.id, now, until, limit);
             let mut claimed: Vec<(i64, Uuid, Uuid)> = find.fetch_all(&mut *connection).await?;
             claimed.sort_unstable_by_key(|(number, ..)| *number);
+
             let ranges: Vec<(Uuid, Uuid)> =
                 claimed.iter().map(|(_, from, to)| (*from, *to)).collect();
             let people = households(&mut connection, &run.world, &ranges).await?;
@@ -228,17 +229,19 @@ async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Resul
             return Ok(id);
         }
     }
+
     let only = run.only.map(|owner| owner.0);
-    let most = run
+    let people_max = run
         .accounts_max
-        .map(|most| i64::try_from(most).unwrap_or(i64::MAX));
+        .map(|people_max| i64::try_from(people_max).unwrap_or(i64::MAX));
     if run.unless_running {
-        let find = query!(RUNNING_SQL, world, most, only);
+        let find = query!(RUNNING_SQL, world, people_max, only);
         let running: Option<Uuid> = connection.row(find, first).await?;
         if let Some(id) = running {
             return Ok(id);
         }
     }
+
     let ordinal: i64 = connection
         .one_row(query!(ORDINAL_SQL, world), first)
         .await?;
@@ -254,7 +257,15 @@ async fn begin(connection: &mut TimedConnection, run: &NewCompanionRun) -> Resul
         run.percent
     );
     connection.run(statement).await?;
-    let statement = query!(CUT_SQL, id, world, i64::from(run.batch.max(1)), most, only);
+
+    let statement = query!(
+        CREATE_BATCHES_SQL,
+        id,
+        world,
+        i64::from(run.batch.max(1)),
+        people_max,
+        only
+    );
     statement.execute(connection.patient()).await?;
     Ok(id)
 }
@@ -278,6 +289,7 @@ async fn read(connection: &mut TimedConnection, row: &PgRow) -> Result<Generatio
             tally.add(&part);
         }
     }
+
     Ok(GenerationRun {
         id,
         world: slug(row.try_get(1)?)?,

@@ -29,17 +29,19 @@ pub(super) async fn seed(
     let ids: Vec<Uuid> = people.iter().map(|(owner, _)| owner.0).collect();
     let insert = query!(SEED_ACCOUNTS_SQL, array(&ids), now);
     insert.execute(&mut *connection).await?;
+
     let insert = sqlx::query_scalar(SEED_HOUSEHOLDS_SQL);
     let insert = bind!(insert, world, array(&ids), now);
     let new: Vec<Uuid> = insert.fetch_all(&mut *connection).await?;
     let new: std::collections::HashSet<Uuid> = new.into_iter().collect();
-    let mut rows = Copy::new();
+
+    let mut rows = Copy::new(COMPANIONS);
     for (owner, companions) in people.iter().filter(|(owner, _)| new.contains(&owner.0)) {
         for (number, companion) in (0_u8..).zip(companions) {
             add(&mut rows, world, *owner, number, companion, now);
         }
     }
-    rows.send(connection, COMPANIONS).await
+    rows.send(connection).await
 }
 
 fn add(
@@ -50,7 +52,7 @@ fn add(
     companion: &NewCompanion,
     now: DateTime<Utc>,
 ) {
-    rows.row(12);
+    rows.start_row();
     rows.uuid(companion_id(world, owner, number));
     rows.text(world.as_str());
     rows.uuid(owner.0);
@@ -59,11 +61,11 @@ fn add(
     rows.text(&companion.name);
     rows.text(companion.mood.as_str());
     rows.int8(i64::from(companion.unhappy_count));
-    rows.text("available");
+    rows.text("available"); // activity
     match companion.team_slot {
         Some(slot) => rows.int2(i16::from(slot)),
         None => rows.null(),
     }
-    rows.int8(0);
-    rows.time(now);
+    rows.int8(0); // version
+    rows.time(now); // added_at
 }

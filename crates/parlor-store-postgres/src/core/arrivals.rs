@@ -39,7 +39,7 @@ impl<'a> Arrivals<'a> {
     pub(crate) fn of(steps: impl Iterator<Item = &'a Effects>) -> Option<Self> {
         let mut all: Option<Self> = None;
         let mut seen = HashSet::new();
-        let mut left = HashSet::new();
+        let mut departed = HashSet::new();
         let mut place = 0;
         for step in steps {
             let Guard::Travel {
@@ -51,10 +51,12 @@ impl<'a> Arrivals<'a> {
             else {
                 return None;
             };
+
             let all = all.get_or_insert_with(|| Self::none(world, *run));
             if (all.world, all.run) != (world, *run) {
                 return None;
             }
+
             if let Some(id) = arrives {
                 if !seen.insert(*id) {
                     return None;
@@ -63,7 +65,7 @@ impl<'a> Arrivals<'a> {
                 place += 1;
             }
             for new in &step.moves {
-                all.add(new, place, &mut left)?;
+                all.add(new, place, &mut departed)?;
                 place += 1;
             }
         }
@@ -81,11 +83,16 @@ impl<'a> Arrivals<'a> {
         }
     }
 
-    fn add(&mut self, new: &'a NewMove, place: i64, left: &mut HashSet<&'a Slug>) -> Option<()> {
+    fn add(
+        &mut self,
+        new: &'a NewMove,
+        place: i64,
+        departed: &mut HashSet<&'a Slug>,
+    ) -> Option<()> {
         self.made.push((new, place));
         let nth = i64::try_from(self.made.len()).ok()?;
         for who in &new.travellers {
-            if !left.insert(&who.slug) {
+            if !departed.insert(&who.slug) {
                 return None;
             }
             self.departing.push(DepartingCharacter {
@@ -111,6 +118,7 @@ impl<'a> Arrivals<'a> {
             next.insert(*place, first);
             first += newcomers;
         }
+
         let mut seats = Vec::with_capacity(self.departing.len());
         for (new, _) in &self.made {
             for _ in &new.travellers {
@@ -139,6 +147,7 @@ impl<'a> Arrivals<'a> {
         });
         let bundle = outbox.bundles.first();
         let size = bundle.map_or(0, |bundle| bundle.ids.len());
+
         let write = query!(
             WRITE_SQL,
             self.world,

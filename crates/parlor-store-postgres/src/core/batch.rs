@@ -160,6 +160,7 @@ pub(crate) async fn write(
         && ledger.happened.is_empty()
         && outbox.taken.others.is_empty()
         && outbox.replaces.is_empty();
+
     let sql = if only_lines { WRITE_LINES } else { WRITE };
     let query = bind_changed(query!(sql), &changed);
     let query = bind_said(query, ledger).bind(now);
@@ -170,6 +171,7 @@ pub(crate) async fn write(
         query = bind_parked(query, &parked);
         query = bind!(query, array(&outbox.taken.others), array(&outbox.replaces));
     }
+
     let (base, opened, messages): (Option<i64>, _, _) = connection.one_row(query, decode).await?;
     Ok(base.map(|base| WriteResult {
         base,

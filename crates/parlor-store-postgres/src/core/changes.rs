@@ -15,8 +15,8 @@ use sqlx::types::Json;
 use sqlx::{Error, Row};
 use tokio::sync::watch;
 
-/// Both kinds in one statement, so that both are read up to the same horizon. Happenings of removed moves are left out.
-/// Each `LIMIT 1` keeps the planner from reading a table whole that it takes for empty.
+/// Reads messages and happenings in one statement, so that both are read up to the same horizon. Happenings of removed
+/// moves are left out. Each `LIMIT 1` keeps the planner from scanning a whole table that it believes to be empty.
 const CHANGES_SQL: &str = concat!(
     "SELECT h.xact::text::bigint, h.seq, h.world, h.what, h.conversation, h.carried, h.pace, h.moved, h.arrived_at, ",
     message_columns!(),

@@ -1,4 +1,5 @@
-//! Finds the transaction that holds up the log of changes. Any that has written does, in any database of the server.
+//! Finds the transaction that is delaying the log of changes. Any open transaction that has written can do so, in any
+//! database of the server.
 
 use crate::decode::decode;
 use crate::parameter::query;
@@ -8,7 +9,8 @@ use parlor_ports::server::ServerWarning;
 use parlor_store_sql::decode_fields;
 use std::time::Duration;
 
-/// $1 is now. Another user's transaction does not show when it began, so the first change behind it tells the delay.
+/// $1 is now. The start time of another user's transaction is not visible, so the delay is also measured from the first
+/// change that is waiting behind it.
 const HOLDUP_SQL: &str = "
 WITH horizon AS (SELECT pg_snapshot_xmin(pg_current_snapshot()) AS xact),
 waiting AS (

@@ -103,9 +103,11 @@ async fn inspect(
     let Some(conversation) = conversation else {
         return Ok(None);
     };
+
     let find = query!(ONE_SQL, conversation, id);
     let row = find.fetch_optional(&mut *connection).await?;
     let Some(row) = row else { return Ok(None) };
+
     let find = query!(NEXT_SQL, conversation, row.try_get::<i64, _>(2)?);
     let next = connection.row(find, decode).await?;
     Ok(Some(InspectionResult {

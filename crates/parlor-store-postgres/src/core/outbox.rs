@@ -22,8 +22,8 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// $1 worlds, $2 now, $4 limit. Rows held by a sender are included if taken before $3 and due before $5 (null: none
-/// of them). Goes world by world, so that the rows of a paused world are never scanned. The chosen ids are an array: as a
-/// join, a plan made while the table was empty would go through all its rows for each of them.
+/// of them). Goes world by world, so that the rows of a paused world are never scanned. The chosen ids are passed as an
+/// array because, with a join, a plan made while the table was empty would scan all its rows for each id.
 const TAKE_SQL: &str = "
 WITH parked AS MATERIALIZED (
     SELECT o.id, o.due_at FROM unnest($1::text[]) AS u (world), LATERAL (
@@ -133,6 +133,7 @@ impl OutboxStore for PostgresStore {
         if let Some(abandoned) = abandoned {
             self.unpack(worlds, abandoned).await?;
         }
+
         let take = query!(
             TAKE_SQL,
             array(worlds),
@@ -252,6 +253,7 @@ impl PostgresStore {
             if bundles.is_empty() {
                 return transaction.rollback().await;
             }
+
             let ids: Vec<_> = bundles.iter().map(|(id, ..)| *id).collect();
             for (id, world, taken_at, rows) in &bundles {
                 let mut packed: Vec<PackedRow> = serde_json::from_str(rows)
@@ -259,6 +261,7 @@ impl PostgresStore {
                 packed.retain(|row| !self.bundles.is_done(*id, row.id));
                 put_in_outbox(&mut transaction, world, *taken_at, &packed).await?;
             }
+
             let delete = query!(DELETE_BUNDLES_SQL, array(&ids));
             transaction.run(delete).await?;
             transaction.commit().await?;
@@ -362,6 +365,7 @@ fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
         .try_get::<DateTime<Utc>, _>(7)?
         .to_rfc3339_opts(SecondsFormat::Micros, true);
     let traceparent: &str = row.try_get(8)?;
+
     let attribute = |name: &'static str| {
         Some(match name {
             "specversion" => SPEC_VERSION,
@@ -375,6 +379,7 @@ fn outbox_row(row: &PgRow) -> Result<OutboxRow, Error> {
             _ => return None,
         })
     };
+
     let envelope = Envelope::decode(attribute, row.try_get::<&str, _>(9)?.as_bytes())
         .map_err(|error| strange("envelope", &error.to_string()))?;
     Ok(OutboxRow {

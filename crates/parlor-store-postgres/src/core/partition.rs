@@ -29,16 +29,18 @@ impl PostgresStore {
         let first = Month::of(now);
         let months = [first, first.next(), first.next().next()];
         let names = months.map(name_of).to_vec();
+
         let find = sqlx::query(
             "SELECT to_regclass(u.name) IS NOT NULL
              FROM unnest($1::text[]) WITH ORDINALITY AS u (name, n) ORDER BY u.n",
         );
-        let there: Vec<bool> = self.rows(WHAT, find.bind(names), crate::row::first).await?;
-        for (month, there) in months.into_iter().zip(there) {
-            if !there {
+        let exists: Vec<bool> = self.rows(WHAT, find.bind(names), crate::row::first).await?;
+        for (month, exists) in months.into_iter().zip(exists) {
+            if !exists {
                 self.ensure_partition(month).await?;
             }
         }
+
         let start = first.begins().timestamp();
         self.month_ready.store(start, Ordering::Relaxed);
         Ok(())
@@ -79,6 +81,7 @@ async fn make(connection: &mut PgConnection, month: Month) -> Result<(), Error> 
     )
     .execute(&mut *connection)
     .await?;
+
     let made_meanwhile: bool = sqlx::query_scalar("SELECT to_regclass($1) IS NOT NULL")
         .bind(&name)
         .fetch_one(&mut *connection)
@@ -86,6 +89,7 @@ async fn make(connection: &mut PgConnection, month: Month) -> Result<(), Error> 
     if made_meanwhile {
         return Ok(());
     }
+
     // Safe to interpolate: the names and days are built from numbers only.
     let sql = format!(
         "CREATE TABLE {name} (LIKE messages INCLUDING CONSTRAINTS);
@@ -109,7 +113,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn months_run_over_the_end_of_a_year() {
+    fn the_month_after_december_is_in_the_next_year() {
         let december = DateTime::parse_from_rfc3339("2026-12-31T23:59:59Z")
             .unwrap()
             .to_utc();

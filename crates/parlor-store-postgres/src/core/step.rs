@@ -102,6 +102,7 @@ impl StepStore for PostgresStore {
                     records[n] = record;
                 }
             }
+
             recall::recall(&mut connection, requests, &mut records).await?;
             let scenes = records.iter().flatten();
             self.recent
@@ -142,6 +143,7 @@ impl PostgresStore {
         if recalled.iter().all(Option::is_none) {
             return Ok(records);
         }
+
         let ids = recalled
             .iter()
             .map(|r| r.as_ref().map(|r| r.conversation.id.0));
@@ -175,19 +177,24 @@ impl PostgresStore {
 
     /// Commits steps whose scenes were just loaded, with one statement. Returns `None` and writes nothing if the
     /// tables must be read first.
-    async fn commit_at_once(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
+    async fn commit_in_one_statement(
+        &self,
+        steps: &[Effects],
+    ) -> PortResult<Option<Vec<CommitOutcome>>> {
         let Some(advanced) = advanced(steps) else {
             return Ok(None);
         };
         let Some(scenes) = self.recent.take_loaded(&advanced) else {
             return Ok(None);
         };
+
         let known = scenes.into_iter().map(LedgerEntry::uncounted).collect();
         let mut ledger = Ledger::new(known, HashSet::new());
         let outcomes = apply_steps(&mut ledger, steps)?;
         if outcomes.contains(&CommitOutcome::Stale) {
             return Ok(None);
         }
+
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, replaced(steps));
         let written = batch::write(&mut connection, &ledger, &part, self.clock.now()).await;
@@ -195,7 +202,8 @@ impl PostgresStore {
             return Ok(None);
         };
         if usize::try_from(written.opened) != Ok(ledger.opened().len()) {
-            // Unexpected: its id derives from an event that is handled once, under the guard that just held.
+            // This should not happen. A conversation's id derives from an event, and the guard that just held ensures
+            // that the event is handled only once.
             tracing::error!("a conversation was there before the event that opens it");
         }
         Ok(Some(outcomes))
@@ -203,7 +211,7 @@ impl PostgresStore {
 
     /// Commits a batch without moves.
     async fn commit_lines(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
-        if let Some(outcomes) = self.commit_at_once(steps).await? {
+        if let Some(outcomes) = self.commit_in_one_statement(steps).await? {
             return Ok(outcomes);
         }
         for _ in 0..TRIES_MAX {
@@ -217,7 +225,10 @@ impl PostgresStore {
 
     /// Commits a batch of only moves (and clears of sent rows) with one statement. Returns `None` and writes nothing
     /// if the batch contains anything else or a guard doesn't hold.
-    async fn arrive_at_once(&self, steps: &[Effects]) -> PortResult<Option<Vec<CommitOutcome>>> {
+    async fn commit_moves_in_one_statement(
+        &self,
+        steps: &[Effects],
+    ) -> PortResult<Option<Vec<CommitOutcome>>> {
         let (journeys, others): (Vec<_>, Vec<_>) = steps.iter().partition(|step| step.is_travel());
         let is_plain = |step: &&Effects| step.guard == Guard::None && clears_only(step);
         let mut sends = journeys.iter().flat_map(|step| &step.sends);
@@ -227,9 +238,11 @@ impl PostgresStore {
         let Some(arrivals) = Arrivals::of(journeys.into_iter()) else {
             return Ok(None);
         };
-        let sent: Vec<_> = steps.iter().map(sent_with).collect();
+
+        let sent: Vec<_> = steps.iter().map(outbox_changes).collect();
         let mut ledger = Ledger::new(Vec::new(), HashSet::new());
         apply_steps(&mut ledger, &sent)?;
+
         let mut connection = self.connection(COMMIT).await?;
         let part = self.outbox_part(&ledger, Vec::new());
         let written = arrivals.write(&mut connection, &part, self.clock.now());
@@ -241,7 +254,7 @@ impl PostgresStore {
     /// Commits a batch that contains moves: first the moves, each under its guard, then their outbox changes and the
     /// other steps.
     async fn commit_travel(&self, steps: &[Effects]) -> PortResult<Vec<CommitOutcome>> {
-        if let Some(outcomes) = self.arrive_at_once(steps).await? {
+        if let Some(outcomes) = self.commit_moves_in_one_statement(steps).await? {
             return Ok(outcomes);
         }
         for _ in 0..TRIES_MAX {
@@ -251,6 +264,7 @@ impl PostgresStore {
             let mut held = held
                 .map_err(|error| self.failed(COMMIT, &error))?
                 .into_iter();
+
             let mut stale = HashSet::new();
             let mut rest = Vec::with_capacity(steps.len());
             for (n, step) in steps.iter().enumerate() {
@@ -258,13 +272,14 @@ impl PostgresStore {
                     rest.push(step.clone());
                     continue;
                 }
-                let mut part = sent_with(step);
+                let mut part = outbox_changes(step);
                 if held.next() != Some(true) {
                     part.sends.clear();
                     stale.insert(n);
                 }
                 rest.push(part);
             }
+
             let wrote = stale.len() < journeys.len();
             if let Some(mut outcomes) = self.finish(transaction, &rest, wrote).await? {
                 for n in stale {
@@ -294,15 +309,18 @@ impl PostgresStore {
         let present = present(&mut transaction, steps).await.map_err(failed)?;
         let mut ledger = Ledger::new(known, present);
         let outcomes = apply_steps(&mut ledger, steps)?;
+
         if ledger.is_empty() {
             transaction.commit_if(wrote).await.map_err(failed)?;
             return Ok(Some(outcomes));
         }
+
         let unparked = ledger.sends.values().filter(|row| !row.parked);
         let replaces = unparked.map(|row| row.envelope.id).collect();
         let part = self.outbox_part(&ledger, replaces);
         let opened = ledger.opened().len();
         let written = batch::write(&mut transaction, &ledger, &part, self.clock.now()).await;
+
         let ended = match written {
             Ok(Some(written)) if usize::try_from(written.opened) == Ok(opened) => {
                 transaction.commit().await.map(|()| Some(written))
@@ -334,10 +352,12 @@ impl PostgresStore {
             self.bundles.restore(part.taken);
             return written.map_err(|error| self.failed(COMMIT, &error));
         };
+
         let changed = ledger.changed();
         let ids = changed.iter().map(|entry| entry.conversation.id);
         let before = ids.zip(written.messages.iter().copied()).collect();
         self.recent.note(ledger, &before);
+
         self.bundles.add(written.base, part.bundles);
         let left_over = self.bundles.confirm(part.taken);
         if !left_over.is_empty()
@@ -350,7 +370,7 @@ impl PostgresStore {
 }
 
 /// A step's changes to the outbox, without its guard.
-fn sent_with(step: &Effects) -> Effects {
+fn outbox_changes(step: &Effects) -> Effects {
     Effects {
         sends: step.sends.clone(),
         clears: step.clears.clone(),
@@ -377,6 +397,7 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
             Guard::None if step.messages.is_empty() && step.opened.is_empty() => {}
             Guard::None | Guard::Aside { .. } | Guard::Open | Guard::Travel { .. } => return None,
         }
+
         let opened = |id| step.opened.iter().any(|conversation| conversation.id == id);
         let known = |id| advanced.last() == Some(&id) || opened(id);
         let mut conversations = step.messages.iter().map(|new| new.message.conversation_id);
@@ -384,6 +405,7 @@ fn advanced(steps: &[Effects]) -> Option<Vec<ConversationId>> {
             return None;
         }
     }
+
     let distinct: HashSet<_> = advanced.iter().collect();
     (distinct.len() == advanced.len()).then_some(advanced)
 }
@@ -440,6 +462,7 @@ async fn present(
             _ => {}
         }
     }
+
     let mut present = HashSet::new();
     for (sql, asked) in [(PRESENT_ASIDES_SQL, asides), (PRESENT_SQL, unguarded)] {
         if !asked.is_empty() {
@@ -464,6 +487,7 @@ fn apply_steps<'a>(
         );
         PortError::terminal(COMMIT, cause)
     })?;
+
     let changes = ledger.changes();
     if changes >= CHANGES_MAX {
         let cause =
@@ -511,6 +535,7 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
                 pace: pace(row, 3)?,
             });
         }
+
         let (Some(record), Some(heard)) = (slot, row.try_get::<Option<bool>, _>(2)?) else {
             continue;
         };
@@ -522,6 +547,7 @@ fn gather(requests: &[SceneRequest], rows: &[PgRow]) -> Result<Vec<Option<SceneR
             record.memory.push(message);
         }
     }
+
     for record in records.iter_mut().flatten() {
         record.memory.reverse();
     }

@@ -49,8 +49,8 @@ const OLDEST: &str = "15";
 const SERVER_SQL: &str = "
 SELECT current_setting('server_version'), current_setting('server_encoding'),
        current_setting('fsync')::boolean AND current_setting('full_page_writes')::boolean";
-/// Tables with many more rows than their statistics say. A plan that was made for an empty table reads all of it, often
-/// once for each key, and is kept until the next `ANALYZE`, which autovacuum may be minutes away from.
+/// Finds tables with many more rows than their statistics say. A plan that was made for an empty table scans all of it,
+/// often once for each key. It is kept until the next `ANALYZE`, which autovacuum may not run for minutes.
 const OUTGROWN_SQL: &str = "
 SELECT oid::regclass::text FROM pg_class
 WHERE relkind = 'r' AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'messages'::regclass)
@@ -80,16 +80,17 @@ impl Upkeep for PostgresStore {
 
     async fn server_report(&self) -> PortResult<ServerReport> {
         const WHAT: &str = "can't ask for the server's settings";
-        let (version, encoding, is_kept): (String, String, bool) =
+        let (version, encoding, is_durable): (String, String, bool) =
             self.one_row(WHAT, query!(SERVER_SQL), decode).await?;
         let mut report = ServerReport::of("PostgreSQL", &version, OLDEST);
+
         if encoding != "UTF8" {
             report.warn(
                 format!("the database's encoding is {encoding}, so some of what people write can't be stored or searched"),
                 "create a database with  createdb --encoding=UTF8 --template=template0  and restore a backup into it",
             );
         }
-        if !is_kept {
+        if !is_durable {
             report.warn(
                 "fsync or full_page_writes is off: when the machine fails, the database may be lost",
                 "set both to on in postgresql.conf",
@@ -157,6 +158,7 @@ impl Upkeep for PostgresStore {
                 transaction.rollback().await?;
                 return Ok(found);
             }
+
             let mut ledger = Ledger::new(known, HashSet::new());
             ledger.close(id, now);
             batch::write(&mut transaction, &ledger, &OutboxPart::default(), now).await?;
@@ -175,6 +177,7 @@ impl Upkeep for PostgresStore {
             if transaction.run(query!(set, world, now)).await? == 0 {
                 return transaction.rollback().await;
             }
+
             let what = if paused { "paused" } else { "resumed" };
             transaction.run(query!(LOG_SQL, world, what, now)).await?;
             transaction.commit().await?;

@@ -23,7 +23,8 @@ FROM messages
 WHERE (xact, seq) > ($1::text::xid8, $2) AND xact < pg_snapshot_xmin(pg_current_snapshot())
 ORDER BY xact, seq LIMIT $3";
 
-/// The same columns of the message `t`. One that is not in the log of changes, and so is never indexed, has `xact` 0.
+/// The same columns for the message `t`. A message that is not in the log of changes is never indexed, and has `xact`
+/// 0.
 pub(crate) const LINE_COLUMNS: &str =
     "coalesce(t.xact::text::bigint, 0), t.seq, t.world, t.conversation_id, t.position,
     t.created_at, t.sender, t.recipients, t.audience, t.body";
@@ -133,18 +134,20 @@ pub(crate) async fn index(connection: &mut TimedConnection, limit: u32) -> Resul
     let Some((xact, seq)) = done else {
         return Ok(0);
     };
+
     let list = query!(UNINDEXED_SQL, xact.to_string(), seq, limit);
     let lines = connection.rows(list, line).await?;
     let Some(last) = lines.last() else {
         return Ok(0);
     };
+
     add(connection, &lines).await?;
     let done = query!(DONE_SQL, last.xact.to_string(), last.seq);
     connection.run(done).await?;
     Ok(u32::try_from(lines.len()).unwrap_or(u32::MAX))
 }
 
-/// Waits for whoever is changing the index, and keeps others from it until the transaction ends.
+/// Locks the index against other writers until the transaction ends, waiting for the current writer if there is one.
 pub(crate) async fn lock(connection: &mut TimedConnection) -> Result<(), Error> {
     connection
         .run(query!("SELECT FROM words_done FOR UPDATE"))
@@ -152,7 +155,7 @@ pub(crate) async fn lock(connection: &mut TimedConnection) -> Result<(), Error> 
         .map(drop)
 }
 
-/// Takes messages of one world out of the index. `select` gives their [`LINE_COLUMNS`].
+/// Removes messages of one world from the index. `select` must return their [`LINE_COLUMNS`].
 pub(crate) async fn forget(
     connection: &mut TimedConnection,
     select: Query<'_>,
@@ -160,13 +163,14 @@ pub(crate) async fn forget(
     let lines = connection.rows(select, line).await?;
     let remove = query!(REMOVE_SQL, array(lines.iter().map(|line| line.seq)));
     apply(connection, &lines, remove, -1).await?;
+
     let world = lines.first().map(|line| &line.world);
     let words: BTreeSet<_> = lines.iter().flat_map(|line| &line.words).collect();
     let forget = query!(FORGET_WORDS_SQL, world, array(words));
     connection.run(forget).await.map(drop)
 }
 
-/// Indexes restored messages, which the indexer may have passed.
+/// Indexes restored messages, whose positions in the log the indexer may already have passed.
 pub(crate) async fn restore(
     connection: &mut TimedConnection,
     select: Query<'_>,
@@ -212,7 +216,8 @@ async fn add(connection: &mut TimedConnection, lines: &[UnindexedLine]) -> Resul
     apply(connection, lines, add, 1).await
 }
 
-/// Runs `change`, and counts `times` times the words of those lines whose `seq` it returns.
+/// Runs `change`, and adjusts the word counts for the lines whose `seq` it returns. `times` is 1 for added lines and -1
+/// for removed ones.
 async fn apply(
     connection: &mut TimedConnection,
     lines: &[UnindexedLine],
@@ -220,6 +225,7 @@ async fn apply(
     times: i64,
 ) -> Result<(), Error> {
     let changed = BTreeSet::<i64>::from_iter(connection.rows(change, first).await?);
+
     let mut counts: BTreeMap<(&str, &str), i64> = BTreeMap::new();
     let mut volumes: BTreeMap<&str, (i64, i64)> = BTreeMap::new();
     for line in lines.iter().filter(|line| changed.contains(&line.seq)) {
@@ -229,6 +235,7 @@ async fn apply(
         let volume = volumes.entry(&line.world).or_default();
         *volume = (volume.0 + times, volume.1 + times * line.length);
     }
+
     let count_words = query!(
         COUNT_WORDS_SQL,
         array(counts.keys().map(|(world, _)| *world)),
@@ -236,6 +243,7 @@ async fn apply(
         array(counts.values().copied()),
     );
     connection.run(count_words).await?;
+
     let count_lines = query!(
         COUNT_LINES_SQL,
         array(volumes.keys().copied()),

@@ -128,6 +128,7 @@ impl TravelStore for PostgresStore {
             self.give_up(WHAT, transaction).await?;
             return Ok(false);
         }
+
         let mut sends = Effects::none(EventId(run.id.0));
         sends.sends = run.sends;
         self.finish(transaction, &[sends], true).await?;
@@ -206,6 +207,7 @@ impl TravelStore for PostgresStore {
             self.give_up(WHAT, transaction).await?;
             return Ok(false);
         }
+
         let mut sent = Effects::none(start.id);
         sent.sends = vec![sends];
         self.finish(transaction, &[sent], true).await?;
@@ -224,6 +226,7 @@ async fn read_places(
     let moves = array(arrivals());
     let onward = array(onward);
     let list = query!(PLACES_SQL, array(worlds()), moves, onward);
+
     let place = |row: &PgRow| {
         Ok(PlaceRecord {
             paused: row.try_get(0)?,
@@ -235,6 +238,7 @@ async fn read_places(
         })
     };
     let mut records = connection.rows(list, place).await?;
+
     let list = query!(
         HERE_SQL,
         array(worlds()),
@@ -248,6 +252,7 @@ async fn read_places(
             record.here.push(decode_at(row, 1)?);
         }
     }
+
     crowds(connection, requests, &mut records).await?;
     Ok(records)
 }
@@ -266,6 +271,7 @@ async fn crowds(
     if list.is_empty() {
         return Ok(());
     }
+
     let find = query!(
         CROWD_SQL,
         array(list.iter().map(|(world, ..)| *world)),
@@ -274,6 +280,7 @@ async fn crowds(
     );
     let counts: Vec<u32> = connection.rows(find, decode).await?;
     let counts: HashMap<_, _> = list.into_iter().zip(counts).collect();
+
     for (request, record) in requests.iter().zip(records) {
         let Some(run) = record.run else { continue };
         let count = |place| counts[&(&request.world, place, run.0)];
@@ -289,6 +296,7 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
     if connection.run(insert_run).await? == 0 {
         return Ok(false);
     }
+
     let seen: Vec<i64> = connection.rows(query!(LOCK_CAST_SQL, world), first).await?;
     let seen = seen.into_iter().max().unwrap_or(0).to_string();
     connection.run(query!(EMPTY_SQL, world)).await?;
@@ -302,6 +310,7 @@ async fn begin(connection: &mut TimedConnection, run: &NewTravelRun) -> Result<b
         &seen,
     );
     connection.run(place_all).await?;
+
     if !run.starts.is_empty() {
         let starts = query!(
             STARTS_SQL,

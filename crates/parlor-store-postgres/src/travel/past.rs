@@ -46,6 +46,7 @@ pub(super) async fn journey(
         let latest: i64 = connection.one_row(query!(LATEST_SQL, world), first).await?;
         after = within_run(after, latest);
     }
+
     let Cursor { major, minor } = after;
     let one_more = i64::from(limit) + 1;
     let list = query!(JOURNEY_SQL, world, character, major, minor, one_more);
@@ -67,6 +68,7 @@ pub(super) async fn recent_moves(
     let left = connection.rows(list, read_move).await?;
     let list = query!(OWN_SQL, &request.world, array(&request.people), limit);
     let own = connection.rows(list, read_move).await?;
+
     let mut found = BTreeMap::new();
     for made in left.into_iter().chain(own) {
         found.insert((made.sent_at, made.id), made);

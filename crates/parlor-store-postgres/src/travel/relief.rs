@@ -40,6 +40,7 @@ pub(super) async fn waiting(
     let list = query!(WAITING_SQL, world, array(places));
     let mut moves = connection.rows(list, read_move).await?;
     moves.retain(Move::leads_on);
+
     let onward = moves.iter().map(|made| Move::onward_id(made.id).0);
     let find = query!(MADE_SQL, array(onward));
     let made: Vec<Uuid> = connection.rows(find, first).await?;
@@ -61,6 +62,7 @@ pub(super) async fn relieve(
     if waiting.is_none() || connection.row(find, first::<Uuid>).await?.is_some() {
         return Ok(false);
     }
+
     let starts = query!(
         STARTS_SQL,
         &start.world,

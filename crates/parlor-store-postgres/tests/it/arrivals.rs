@@ -25,7 +25,7 @@ fn named(text: &str) -> NameAndSlug {
     NameAndSlug::new(slug(text), text)
 }
 
-/// The move with this number, from one of two places to the other; the first one begins the group.
+/// Returns the `n`th move, which goes back and forth between two places. The first move starts the group.
 fn made(n: u32) -> Move {
     let (from, to) = if n.is_multiple_of(2) {
         ("tower", "hall")
@@ -67,7 +67,7 @@ fn sending(made: &Move) -> OutboxRow {
     }
 }
 
-/// The move before arrives, and this one begins.
+/// The step in which the previous move arrives and the `n`th begins.
 fn step(n: u32) -> Effects {
     let arrives = made(n - 1);
     let next = made(n);
@@ -99,6 +99,7 @@ async fn a_move_does_not_read_the_moves_before_it() {
     let store = PostgresStore::connect(&url, place.options(), Arc::new(SystemClock));
     let store = store.await.unwrap();
     store.migrate().await.unwrap();
+
     let start = made(0);
     let run = NewTravelRun {
         id: RUN,
@@ -109,13 +110,16 @@ async fn a_move_does_not_read_the_moves_before_it() {
         starts: vec![start],
     };
     assert_eq!(store.begin_travel(run).await, Ok(true));
+
     for n in 1..=MOVES {
         apply(&store, vec![step(n)]).await;
     }
+
     // A server process reports its statistics when its connection closes.
     store.close().await;
     let mut connection = place.connection().await;
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
+
     let read: i64 = sqlx::query_scalar(
         "SELECT sum(idx_tup_read)::bigint FROM pg_stat_user_indexes
          WHERE schemaname = current_schema() AND relname = 'moves'",

@@ -25,7 +25,7 @@ async fn look(store: &PostgresStore, talk: &Conversation, order: u32) {
     assert!(scenes[0].is_some());
 }
 
-/// A remark on the conversation, under the id of a line that nobody says.
+/// An aside in the conversation, which borrows the id of a line that is never said.
 fn aside(talk: &Conversation, id: u32) -> Effects {
     let mut aside = say(talk, id);
     aside.guard = Guard::Aside {
@@ -72,18 +72,20 @@ async fn stored(store: &PostgresStore, talk: &Conversation) -> Vec<(MessageKind,
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
+async fn a_line_is_stored_after_an_aside_that_another_process_added_meanwhile() {
     let place = Place::new();
     let one = place.store().await;
     let other = place.store().await;
     one.migrate().await.unwrap();
     let talk = conversation(1);
     apply(&one, vec![open(&talk), say(&talk, 1)]).await;
+
     look(&one, &talk, 1).await;
     apply(&other, vec![aside(&talk, 50)]).await;
     apply(&one, vec![say(&talk, 2)]).await;
     look(&one, &talk, 2).await;
     apply(&one, vec![say(&talk, 3)]).await;
+
     use MessageKind::{Aside, Line};
     let expected = [(Line, 1), (Aside, 1), (Line, 2), (Line, 3)];
     assert_eq!(stored(&other, &talk).await, expected);
@@ -91,7 +93,7 @@ async fn a_line_finds_its_place_behind_an_aside_that_came_in_between() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn of_two_processes_that_saw_the_same_scene_one_answers() {
+async fn only_one_of_two_processes_that_loaded_the_same_scene_answers() {
     let place = Place::new();
     let one = place.store().await;
     let other = place.store().await;
@@ -129,12 +131,14 @@ async fn a_conversation_that_was_closed_in_between_is_not_answered() {
         ],
     )
     .await;
+
     look(&one, &open_talk, 1).await;
     look(&one, &closed_talk, 1).await;
     other
         .close_conversation(closed_talk.id, now())
         .await
         .unwrap();
+
     let outcomes = one
         .commit(&[say(&open_talk, 2), say(&closed_talk, 2)])
         .await
@@ -146,7 +150,7 @@ async fn a_conversation_that_was_closed_in_between_is_not_answered() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
+async fn the_outbox_rows_of_a_dead_process_are_recovered_unchanged() {
     let place = Place::new();
     let gone = place.store().await;
     let next = place.store().await;
@@ -173,6 +177,7 @@ async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
         let found = taken.iter().find(|t| t.envelope.id == row.envelope.id);
         assert_eq!(found, Some(row));
     }
+
     let ids: Vec<EventId> = taken.iter().map(|row| row.envelope.id).collect();
     next.clear_outbox(&ids).await.unwrap();
     assert_eq!(next.outbox_depth(&[world()]).await, Ok(0));
@@ -180,7 +185,7 @@ async fn what_a_process_had_in_hand_is_found_when_it_is_gone_as_it_was_sent() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn nothing_is_left_of_what_was_sent() {
+async fn a_bundle_is_deleted_once_all_its_rows_are_cleared() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -190,9 +195,11 @@ async fn nothing_is_left_of_what_was_sent() {
     let rows: Vec<_> = steps.iter().flat_map(|step| &step.sends).collect();
     let ids: Vec<EventId> = rows.iter().map(|row| row.envelope.id).collect();
     apply(&store, steps).await;
+
     let (some, others) = ids.split_at(3);
     let (a, b) = tokio::join!(store.clear_outbox(some), store.clear_outbox(others));
     a.and(b).unwrap();
+
     let mut connection = place.connection().await;
     let left: i64 = sqlx::query_scalar("SELECT count(*) FROM outbox_bundles")
         .fetch_one(&mut connection)

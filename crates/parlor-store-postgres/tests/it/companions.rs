@@ -34,8 +34,10 @@ async fn people(place: &Place) -> PgConnection {
     let den = Slug::new("den").unwrap();
     store.seed_households(&den, &people, now).await.unwrap();
     store.close().await;
+
     let mut connection = place.connection().await;
-    // All in one month, whatever day it is: a partition with a few rows is read whole, and rightly so.
+    // Put all rows in one month, whatever today's date is, because the planner rightly scans a partition that has only
+    // a few rows.
     let filled = "
         INSERT INTO conversations (id, seq, world, kind, status, participants, exchanges, carried,
             message_count, aside_count, messages_since, messages_until, xact, created_at, owner)
@@ -88,6 +90,7 @@ async fn the_owners_rows_are_found_by_their_indexes() {
         !direct.contains("Sort"),
         "the index gives the order: {direct}"
     );
+
     let messages =
         format!("SELECT * FROM messages WHERE conversation_id = '{owner}' ORDER BY position");
     let plan_of_messages = plan(&mut connection, &messages).await;
@@ -96,7 +99,7 @@ async fn the_owners_rows_are_found_by_their_indexes() {
             || plan_of_messages.contains("_pkey"),
         "{plan_of_messages}"
     );
-    // A partition in which nothing lies yet costs nothing to look through.
+    // Scanning an empty partition costs nothing.
     let mut read_whole = plan_of_messages
         .lines()
         .filter(|line| line.contains("Seq Scan"));
@@ -104,6 +107,7 @@ async fn the_owners_rows_are_found_by_their_indexes() {
         read_whole.all(|line| line.contains("(cost=0.00..0.00 ")),
         "{plan_of_messages}"
     );
+
     let moods =
         format!("SELECT count(*) FROM companions WHERE owner = '{owner}' AND mood = 'unhappy'");
     let plan_of_moods = plan(&mut connection, &moods).await;
@@ -115,7 +119,7 @@ async fn the_owners_rows_are_found_by_their_indexes() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn the_games_own_names_are_read_only_views() {
+async fn the_games_own_table_names_are_read_only_views() {
     let place = Place::new();
     let mut connection = people(&place).await;
     for view in [
@@ -137,6 +141,7 @@ async fn the_games_own_names_are_read_only_views() {
             "{view}"
         );
     }
+
     let owned: i64 =
         sqlx::query_scalar("SELECT count(*) FROM user_rewards WHERE mood_status = 'neutral'")
             .fetch_one(&mut connection)
@@ -160,6 +165,7 @@ async fn the_log_of_runs_says_who_was_skipped_and_why() {
                 (2, NULL)) AS b (n, tally),
             (SELECT '00000000-0000-0000-0000-000000000007'::uuid AS id) AS person";
     sqlx::raw_sql(run).execute(&mut connection).await.unwrap();
+
     let (people, errors, skipped): (i64, i64, serde_json::Value) = sqlx::query_as(
         "SELECT users_processed::bigint, errors::bigint, users_skipped FROM conversation_generation_log",
     )
@@ -193,6 +199,7 @@ async fn topics_of_the_file_and_of_its_source_are_trending() {
             .unwrap()
     };
     let row = |text: &str, stays| (text.to_owned(), stays);
+
     let later = now + chrono::TimeDelta::days(14);
     let news = [topic("soup"), topic("tea")];
     store.refresh_pool(&den, &news, now, later).await.unwrap();

@@ -1,4 +1,4 @@
-//! The promises of the port, one by one.
+//! Runs the store port's conformance tests.
 
 use crate::place::Place;
 use parlor_ports::store::Store;

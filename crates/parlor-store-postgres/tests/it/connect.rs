@@ -16,7 +16,7 @@ async fn refused(url: &str, options: PostgresOptions) -> PortError {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_server_that_is_away_is_worth_another_try_and_the_password_is_not_shown() {
+async fn an_unreachable_server_is_retryable_and_the_error_hides_the_password() {
     let error = refused(
         "postgres://ross:s3cret@127.0.0.1:9/friends",
         PostgresOptions::default(),
@@ -32,7 +32,7 @@ async fn a_server_that_is_away_is_worth_another_try_and_the_password_is_not_show
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_wrong_url_or_database_or_schema_is_final_and_says_what_to_do() {
+async fn a_wrong_url_database_or_schema_is_a_terminal_error_that_says_what_to_do() {
     let wrong_url = refused(
         "postgres://ross:s3cret@host:port/friends",
         PostgresOptions::default(),
@@ -67,7 +67,7 @@ async fn a_wrong_url_or_database_or_schema_is_final_and_says_what_to_do() {
 /// Hosted databases have certificates from private authorities.
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_server_is_known_by_the_authority_in_a_file() {
+async fn a_servers_certificate_is_verified_against_sslrootcert() {
     let url = std::env::var("PARLOR_TEST_POSTGRES_TLS_URL");
     let url = url.expect("PARLOR_TEST_POSTGRES_TLS_URL: start the servers with tests/services");
     let connected = PostgresStore::connect(&url, PostgresOptions::default(), Arc::new(SystemClock));
@@ -85,7 +85,7 @@ async fn a_server_is_known_by_the_authority_in_a_file() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn without_its_tables_a_store_says_how_to_make_them() {
+async fn the_error_for_missing_tables_says_how_to_create_them() {
     let place = Place::new();
     let store = place.store().await;
     let talk = crate::fixture::conversation(1);

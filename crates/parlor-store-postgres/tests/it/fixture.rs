@@ -1,4 +1,4 @@
-//! What the tests say and send.
+//! Builds the conversations, lines and outbox rows that the tests use.
 
 use chrono::{DateTime, Utc};
 use parlor_model::trace::SpanContext;

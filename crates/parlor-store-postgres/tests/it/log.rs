@@ -70,7 +70,7 @@ async fn a_transaction_that_waited_for_a_conversation_logs_after_what_it_waited_
     let talk = conversation(1);
     apply(&store, vec![open(&talk), say(&talk, 1)]).await;
     let mut connection = place.connection().await;
-    // The first line was written by a transaction that began after the next one will.
+    // Pretend that the first line was written by a transaction with a higher id than the next one will have.
     for sql in [
         "UPDATE messages SET xact = '9000000000000000'",
         "UPDATE conversations SET xact = '9000000000000000'",
@@ -90,7 +90,7 @@ async fn a_transaction_that_waited_for_a_conversation_logs_after_what_it_waited_
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_restored_database_shows_its_log_although_transactions_count_anew() {
+async fn a_restored_database_shows_its_log_although_transaction_ids_restart() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -148,11 +148,13 @@ async fn a_transaction_that_holds_up_the_log_is_named() {
     let write = sqlx::query_scalar("SELECT pg_backend_pid(), pg_current_xact_id()::text");
     let pid: i32 = write.fetch_one(&mut *older).await.unwrap();
     assert_eq!(store.live_view_delay(Duration::ZERO).await, Ok(None));
+
     apply(&store, vec![open(&conversation(1))]).await;
     assert_eq!(
         store.live_view_delay(Duration::from_secs(3_600)).await,
         Ok(None)
     );
+
     // Other tests may have older transactions for a while.
     let named = async {
         while !store

@@ -1,4 +1,4 @@
-//! Where a test works: a schema of its own on the test server.
+//! Gives each test its own schema on the test server.
 
 use parlor_model::SystemClock;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
@@ -17,8 +17,9 @@ pub(crate) fn server_url() -> String {
     })
 }
 
-/// Migrated schemas that were emptied after a test, for the next one: to make all tables takes longer
-/// than most tests do. Each is the name of a file here, since nextest gives every test a process of its own.
+/// The directory that lists migrated schemas which were emptied after a test and can be reused, because creating all
+/// tables takes longer than most tests do. Each schema is a file name, since nextest runs every test in its own
+/// process.
 fn emptied_schemas() -> PathBuf {
     let run = std::env::var("NEXTEST_RUN_ID").unwrap_or_else(|_| std::process::id().to_string());
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR"))
@@ -48,10 +49,10 @@ pub(crate) struct Place {
 }
 
 impl Place {
-    /// One that may be migrated already, for tests that ask nothing about the schema itself.
+    /// A schema that may already be migrated, for tests that don't examine the schema itself.
     pub(crate) fn emptied() -> Self {
         let mut files = fs::read_dir(emptied_schemas()).unwrap().flatten();
-        // Only one test can remove a file.
+        // Only one test can succeed in removing a file, and that test gets the schema.
         let taken = files.find(|file| fs::remove_file(file.path()).is_ok());
         let schema = taken.map(|file| file.file_name().into_string().unwrap());
         let mut place = Self::new();
@@ -84,7 +85,7 @@ impl Place {
         }
     }
 
-    /// A store here, not migrated.
+    /// Opens a store in this schema, without migrating it.
     pub(crate) async fn store(&self) -> PostgresStore {
         self.store_at(&self.url).await
     }
@@ -117,7 +118,7 @@ impl Drop for Place {
                 "SET lock_timeout = '5s'; SET search_path = {}; {EMPTY_SQL}",
                 self.schema
             );
-            if tell(self.url.clone(), sql).is_ok() {
+            if run_blocking(self.url.clone(), sql).is_ok() {
                 return fs::write(emptied_schemas().join(&self.schema), "").unwrap();
             }
         }
@@ -125,23 +126,22 @@ impl Drop for Place {
             "SET lock_timeout = '5s'; DROP SCHEMA IF EXISTS {} CASCADE",
             self.schema
         );
-        if let Err(error) = tell(self.url.clone(), sql) {
+        if let Err(error) = run_blocking(self.url.clone(), sql) {
             eprintln!("a test's schema was left behind: {error}");
         }
     }
 }
 
-/// Runs SQL to its end on a thread with a runtime of its own: the test's can't be waited for in a drop.
-fn tell(url: String, sql: String) -> Result<(), sqlx::Error> {
-    let told = std::thread::spawn(move || {
+/// Runs SQL to completion on a thread with its own runtime, because `drop` can't wait on the test's runtime.
+fn run_blocking(url: String, sql: String) -> Result<(), sqlx::Error> {
+    let thread = std::thread::spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()?;
         runtime.block_on(async {
             let mut connection = PgConnection::connect(&url).await?;
-            // Where many tests end at once they wait for each other's locks, in a circle at
-            // worst: one of them is told to try again. A test that left a transaction open
-            // would be waited for in vain: what it made stays behind then.
+            // Tests that end at the same time wait for each other's locks and may deadlock, so retry. If a test has
+            // left a transaction open, the lock is never released, and its schema is left behind.
             let mut last = Ok(());
             for _ in 0..6 {
                 match sqlx::raw_sql(AssertSqlSafe(sql.clone()))
@@ -155,5 +155,5 @@ fn tell(url: String, sql: String) -> Result<(), sqlx::Error> {
             last
         })
     });
-    told.join().expect("nothing in there panics")
+    thread.join().expect("nothing in there panics")
 }

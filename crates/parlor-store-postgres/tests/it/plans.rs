@@ -22,8 +22,8 @@ use std::time::Duration;
 
 const TALKS: u32 = 3_000;
 const ROWS: u32 = 20_000;
-/// Tables with one row, one for each world, or (here) one for each of a dozen words: nothing is
-/// quicker than to read them.
+/// Tables with one row, one row per world, or (in this test) one row for each of a dozen words. Scanning them is the
+/// fastest plan.
 const OF_FEW_ROWS: [&str; 3] = ["words_done", "word_volumes", "word_counts"];
 
 /// Thousands of conversations with two lines each, and an outbox that nobody cleared for long.
@@ -49,7 +49,7 @@ async fn fill(store: &PostgresStore) {
     apply(store, vec![sends]).await;
 }
 
-/// A chat of two lines for each conversation, with its id, and an owner with the same.
+/// Adds a chat of two lines for each conversation. The chat and its owner both get the conversation's id.
 const FILL_CHATS_SQL: &str = "
 INSERT INTO accounts (id, username, folded, name, admin, coins, password, created_at)
 SELECT id, id, id, '', false, 0, '', created_at FROM conversations;
@@ -197,14 +197,15 @@ async fn outbox(store: &PostgresStore) {
         .unwrap();
 }
 
-/// What the store reads by scanning, after having been filled; with `more` also what is bounded by a
-/// number of rows.
+/// Fills the store, uses it, and returns the rows that it read by sequential scans, by table. With `more`, it also runs
+/// the queries that scan a bounded number of rows.
 async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i64)> {
     let connect = || PostgresStore::connect(url, place.options(), Arc::new(SystemClock));
     let filler = connect().await.unwrap();
     filler.migrate().await.unwrap();
     fill(&filler).await;
     filler.close().await;
+
     let mut filler = PgConnection::connect(url).await.unwrap();
     let fill = format!("SET search_path = {}; {FILL_CHATS_SQL}", place.schema);
     sqlx::raw_sql(AssertSqlSafe(fill))
@@ -212,6 +213,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
         .await
         .unwrap();
     filler.close().await.unwrap();
+
     let mut connection = place.connection().await;
     // The scans made while filling are counted once those connections have closed.
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
@@ -227,7 +229,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
 
     let store = connect().await.unwrap();
     let talk = conversation(TALKS / 2);
-    // More often than the five times after which PostgreSQL may change its mind about a plan.
+    // PostgreSQL may switch to another plan after five executions, so run more than five.
     for order in 3..=10 {
         hot_path(&store, &talk, order).await;
         lists(&store, &talk).await;
@@ -238,6 +240,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
         words(&store).await;
         outbox(&store).await;
     }
+
     // A server process reports its statistics when its connection closes.
     store.close().await;
     wait_for_the_end_of_connections(&mut connection, &place.schema).await;
@@ -254,7 +257,7 @@ async fn scanned_by_use(place: &Place, url: &str, more: bool) -> Vec<(String, i6
         .collect()
 }
 
-/// The store's connections are known by the application name in its URL.
+/// Waits until the store's connections have closed. They are identified by the application name in its URL.
 pub(crate) async fn wait_for_the_end_of_connections(connection: &mut PgConnection, schema: &str) {
     let deadline = tokio::time::Instant::now() + Duration::from_secs(20);
     loop {
@@ -283,7 +286,7 @@ async fn the_hot_path_and_the_lists_use_their_indexes() {
     assert_eq!(scanned_by_use(&place, &url, true).await, []);
 }
 
-/// The indexes are the right ones, not only the last resort of a planner that may not scan.
+/// The planner chooses the indexes even when it is allowed to scan, so they are the right ones.
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
 async fn the_indexes_are_what_the_planner_itself_would_choose() {
@@ -295,7 +298,7 @@ async fn the_indexes_are_what_the_planner_itself_would_choose() {
     assert_eq!(scanned_by_use(&place, &url, false).await, []);
 }
 
-/// The outbox is nearly always empty, so that is what its statistics say when a backlog comes.
+/// The outbox is nearly always empty, so its statistics still say so when a backlog builds up.
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
 async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
@@ -306,6 +309,7 @@ async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
     let store = PostgresStore::connect(&url, options, Arc::new(SystemClock));
     let store = store.await.unwrap();
     store.migrate().await.unwrap();
+
     let mut connection = place.connection().await;
     let vacuum = sqlx::raw_sql("VACUUM ANALYZE outbox");
     vacuum.execute(&mut connection).await.unwrap();
@@ -331,7 +335,7 @@ async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
     assert!(read < 100, "{read} rows were read");
 }
 
-/// As after an archive, or a nightly `VACUUM ANALYZE` of a new store.
+/// Such plans are made after archiving, or after a nightly `VACUUM ANALYZE` of a new store.
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
 async fn plans_for_empty_tables_are_replaced_once_those_fill() {
@@ -340,6 +344,7 @@ async fn plans_for_empty_tables_are_replaced_once_those_fill() {
     let mut connection = place.connection().await;
     let filler = place.store_at(&url).await;
     filler.migrate().await.unwrap();
+
     for sql in [
         "VACUUM ANALYZE conversations",
         "SET enable_seqscan = off; SET plan_cache_mode = force_generic_plan;
@@ -348,6 +353,7 @@ async fn plans_for_empty_tables_are_replaced_once_those_fill() {
     ] {
         sqlx::raw_sql(sql).execute(&mut connection).await.unwrap();
     }
+
     apply(
         &filler,
         (1..=TALKS).map(|n| open(&conversation(n))).collect(),

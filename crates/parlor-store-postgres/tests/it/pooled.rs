@@ -1,7 +1,7 @@
 //! The store behind a pooler (PgBouncer), which refuses settings in the first message.
 //!
-//! In transaction mode everything that the port promises holds as well; in session mode a connection is one of the
-//! server's, so a few statements are enough.
+//! In transaction mode, the whole conformance suite runs. In session mode, a connection behaves like a direct one, so a
+//! few statements are enough.
 
 use crate::fixture::{apply, conversation, message_id, open, say};
 use crate::place::Place;
@@ -54,7 +54,7 @@ async fn one_of_several_processes_migrates() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_pooler_by_session_is_told_the_settings_afterwards() {
+async fn the_settings_are_applied_after_connecting_to_a_pooler_in_session_mode() {
     let place = Place::new();
     let store = through("sessions", &place).await;
     // Without its search path the tables would be elsewhere.

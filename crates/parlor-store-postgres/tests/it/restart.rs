@@ -1,4 +1,4 @@
-//! A server that is restarted under load: on an instance of its own, so that nobody else notices.
+//! Restarts the server under load. The test uses its own instance, so that other tests are not affected.
 
 use crate::fixture::{conversation, message_id, open, say};
 use parlor_model::SystemClock;
@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout};
 const WRITERS: u32 = 4;
 const DEADLINE: Duration = Duration::from_secs(60);
 
-/// A PostgreSQL that only this test uses; gone with it.
+/// A PostgreSQL server that only this test uses. It is stopped when dropped.
 struct PrivateServer {
     instance: String,
 }
@@ -62,7 +62,7 @@ async fn write(store: PostgresStore, n: u32, stop: Arc<AtomicBool>, lines: Arc<A
             open(&talk)
         };
         match store.commit(&[step]).await {
-            // Stale: the answer to the same commit was lost, not the commit.
+            // `Stale` means that an earlier attempt was committed, but its reply was lost.
             Ok(outcomes) => {
                 assert!(matches!(
                     outcomes[..],

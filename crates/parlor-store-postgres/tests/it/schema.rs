@@ -1,4 +1,4 @@
-//! The schema: migrations, partitions, names for people.
+//! The schema: migrations, partitions, and the views for people who query the database directly.
 
 use crate::fixture::{START, apply, conversation, now, open, say, say_at};
 use crate::place::Place;
@@ -59,7 +59,7 @@ async fn a_schema_from_a_newer_program_is_refused() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn messages_lie_in_a_partition_a_month_made_ahead() {
+async fn messages_go_into_monthly_partitions_that_are_created_in_advance() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -197,7 +197,7 @@ async fn an_old_month_can_be_detached_while_the_rest_goes_on() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn the_log_of_lines_can_be_read_under_its_own_name() {
+async fn the_logs_view_shows_lines_and_is_read_only() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -232,7 +232,7 @@ async fn the_log_of_lines_can_be_read_under_its_own_name() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn conversation_messages_has_the_columns_and_the_index_of_the_brief() {
+async fn conversation_messages_has_the_expected_columns_and_index() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -260,7 +260,7 @@ async fn conversation_messages_has_the_columns_and_the_index_of_the_brief() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn sessions_have_the_columns_and_indexes_of_the_brief() {
+async fn the_chat_views_have_the_expected_columns_and_indexes() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();
@@ -320,7 +320,7 @@ async fn sessions_have_the_columns_and_indexes_of_the_brief() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn every_table_and_column_is_explained() {
+async fn every_table_and_column_has_a_comment() {
     let place = Place::new();
     let store = place.store().await;
     store.migrate().await.unwrap();

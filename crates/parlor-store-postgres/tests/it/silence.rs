@@ -14,7 +14,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-/// Far less than the system's own quarter of an hour.
+/// This is far less than the operating system's own timeout of about 15 minutes.
 const SOON: Duration = Duration::from_secs(20);
 
 /// What a change to the world's state waits for.
@@ -23,8 +23,8 @@ const LOCK_WORLD_SQL: &str =
 const WAITS_SQL: &str = "
 SELECT EXISTS (SELECT FROM pg_stat_activity WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid)))";
 
-/// Forwards to `target`. With each new value of the sender the connections there are stay open and pass
-/// nothing any more; new ones do.
+/// Forwards connections to `target`. Each value sent on the returned channel silences the existing connections: they
+/// stay open but forward nothing. New connections work normally.
 async fn forward(target: String) -> (String, watch::Sender<()>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
@@ -49,11 +49,12 @@ async fn forward(target: String) -> (String, watch::Sender<()>) {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_server_that_falls_silent_is_given_up_and_found_again() {
+async fn a_silent_connection_times_out_and_the_store_reconnects() {
     let place = Place::new();
     let direct = place.store().await;
     direct.migrate().await.unwrap();
     direct.close().await;
+
     let server: PgConnectOptions = place.url.parse().unwrap();
     let target = format!("{}:{}", server.get_host(), server.get_port());
     let (address, silence) = forward(target.clone()).await;
@@ -83,6 +84,7 @@ async fn a_server_that_falls_silent_is_given_up_and_found_again() {
         let found = sqlx::query_scalar(WAITS_SQL).fetch_one(&mut other).await;
         waits = found.unwrap();
     }
+
     silence.send_replace(());
     other.close().await.unwrap();
     let lost = timeout(SOON, pausing)
@@ -93,6 +95,7 @@ async fn a_server_that_falls_silent_is_given_up_and_found_again() {
         error.is_retryable() && error.to_string().contains("no answer in"),
         "{error}"
     );
+
     let talk = conversation(1);
     let again = timeout(SOON, store.commit(&[open(&talk)])).await;
     assert_eq!(
