@@ -1,4 +1,4 @@
-//! Appends lines to chats, each with the event that tells of it.
+//! Appends lines to chats, each with the event that announces it.
 
 use crate::codec::to_json;
 use crate::core::commit::send_one;
@@ -41,6 +41,7 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
         let known = tx.one_row(find, params![new.session, new.id], decode)?;
         return Ok(AppendResult::Duplicate(known));
     }
+
     let order = lines + 1;
     let values = params![
         session,
@@ -55,6 +56,7 @@ fn append(tx: &mut Tx<'_>, new: &NewLine) -> Result<AppendResult> {
     ];
     tx.run(ADD_LINE, values)?;
     tx.run(COUNT_LINE, params![session, order, new.at, new.title])?;
+
     let event = new.event_row(order);
     if let Some(row) = &event {
         send_one(tx, &EncodedRow::encode(row))?;

@@ -98,7 +98,7 @@ mod tests {
     use std::time::Duration;
 
     #[tokio::test]
-    async fn a_long_log_is_moved_without_the_writer() {
+    async fn a_long_log_is_checkpointed_in_the_background() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("parlor.db");
         let store = SqliteStore::open(SqliteOptions::file(path.clone()), Arc::new(SystemClock))

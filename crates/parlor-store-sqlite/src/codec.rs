@@ -125,7 +125,7 @@ pub(crate) fn to_json(value: &impl Serialize) -> String {
     serde_json::to_string(value).expect("strings, numbers and lists of them always serialise")
 }
 
-/// A count as a column, as large as that can be.
+/// Converts a count to an integer column, saturating at its maximum.
 pub(crate) fn integer(count: impl TryInto<i64>) -> i64 {
     count.try_into().unwrap_or(i64::MAX)
 }
@@ -253,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_would_come_back_as_others_is_refused() {
+    fn a_name_that_would_be_read_back_differently_is_refused() {
         for bad in ["", "Ross\nRachel"] {
             let error = join(&[bad]).unwrap_err().at("commit");
             assert!(
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_within_a_name_is_somebody_else() {
+    fn a_name_does_not_match_a_longer_name_that_contains_it() {
         assert!(holds("Ann\nAnna", "Anna") && holds("Anna\nAnn", "Ann"));
         assert!(!holds("Anna", "Ann") && !holds("", "") && !holds("Ann", ""));
     }

@@ -21,8 +21,8 @@ pub(crate) const LOG_PAGES_MAX: u32 = 65_536;
 /// The size in bytes that the log file is truncated to after growing larger. The space kept need not be allocated
 /// again.
 const LOG_BYTES_KEPT: u32 = 300 << 20;
-/// Page cache of the writer and of each reader, in KiB. The writer's must hold what a crowd of 100,000 writes in one
-/// transaction, or pages go to the log twice. A reader's is invalidated by every commit.
+/// Page cache of the writer and of each reader, in KiB. The writer's must hold everything that a crowd of 100,000
+/// writes in one transaction, or pages are written to the log twice. A reader's is invalidated by every commit.
 const WRITER_CACHE_KIB: u32 = 64 << 10;
 const READER_CACHE_KIB: u32 = 8 << 10;
 /// Two processes creating the same new file can collide; that clears within milliseconds.
@@ -44,6 +44,7 @@ pub(crate) fn writer(options: &SqliteOptions) -> Result<Connection> {
             conn
         }
     };
+
     let synchronous = if options.synchronous_full {
         "FULL"
     } else {
@@ -55,6 +56,7 @@ pub(crate) fn writer(options: &SqliteOptions) -> Result<Connection> {
          PRAGMA temp_store = MEMORY;
          PRAGMA foreign_keys = ON;"
     ))?;
+
     // Overwrite deleted content immediately; `erase` handles what this misses.
     pragma(&conn, "secure_delete", 1)?;
     pragma(&conn, "wal_autocheckpoint", LOG_PAGES_MAX)?;
@@ -113,6 +115,7 @@ fn make_private(path: &Path) -> Result<()> {
         // If creating the file failed, SQLite reports why.
         _ => return Ok(()),
     }
+
     for tail in ["", "-wal", "-shm"] {
         let mut file = OsString::from(path);
         file.push(tail);

@@ -1,4 +1,4 @@
-//! Gives SQLite's rows to the decoder of `parlor-store-sql`.
+//! Adapts SQLite's rows to the decoder of `parlor-store-sql`.
 
 use crate::codec;
 use parlor_model::Conversation;

@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_names_a_file_and_its_safety() {
+    fn an_address_names_a_file_and_its_options() {
         assert_eq!(parse("sqlite:a/b.db"), Ok(SqliteOptions::file("a/b.db")));
         assert_eq!(
             parse("sqlite:///a/b.db"),
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bad_address_says_how_to_mend_it() {
+    fn the_error_for_a_bad_address_says_how_to_fix_it() {
         for bad in ["postgres://x", "sqlite:", "sqlite:a.db?sync=1"] {
             let text = parse(bad).unwrap_err();
             assert!(

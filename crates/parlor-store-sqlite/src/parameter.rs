@@ -1,5 +1,5 @@
-//! The parameters of statements: `params![world, id, now]` binds each as the tables store it. [`crate::codec`] reads
-//! them back.
+//! Statement parameters. `params![world, id, now]` binds each value in the form in which the tables store it, and
+//! [`crate::codec`] reads the values back.
 
 use chrono::{DateTime, Utc};
 use parlor_model::account::Username;

@@ -90,7 +90,7 @@ fn parked_rows_are_found_by_when_they_are_due() {
 }
 
 #[test]
-fn the_log_is_read_from_a_place_on() {
+fn the_log_is_read_by_index_from_a_position() {
     assert_indexed(
         &changes::messages_query(),
         "SEARCH m USING INTEGER PRIMARY KEY (rowid>? AND rowid<?)",
@@ -102,7 +102,7 @@ fn the_log_is_read_from_a_place_on() {
 }
 
 #[test]
-fn lists_of_messages_are_read_from_a_place_on() {
+fn lists_of_messages_are_read_by_index_from_a_position() {
     assert_indexed(
         &library::messages_query(),
         "messages_by_conversation (conversation=? AND rowid>?)",
@@ -122,7 +122,7 @@ fn lists_of_messages_are_read_from_a_place_on() {
 }
 
 #[test]
-fn lists_of_conversations_are_read_from_a_place_on() {
+fn lists_of_conversations_are_read_by_index_from_a_position() {
     let none = ConversationFilter::default;
     let world = || Some(Slug::new("friends").unwrap());
     let cases = [
@@ -156,7 +156,7 @@ fn lists_of_conversations_are_read_from_a_place_on() {
 }
 
 #[test]
-fn lines_of_long_ago_are_found_by_the_index_of_words() {
+fn old_lines_are_found_by_the_word_index() {
     for (sql, index) in [
         (words::COUNTED, "PRIMARY KEY (world=? AND word=?)"),
         (words::VOLUME, "INTEGER PRIMARY KEY (rowid=?)"),
@@ -185,7 +185,7 @@ fn lines_of_long_ago_are_found_by_the_index_of_words() {
 }
 
 #[test]
-fn operators_look_without_reading_whole_tables() {
+fn operators_queries_scan_no_whole_table() {
     assert_indexed(
         &inspect::one_query(),
         "SEARCH m USING INTEGER PRIMARY KEY (rowid=?)",
@@ -316,7 +316,7 @@ fn every_shared_statement_is_valid_and_scans_no_table_of_lines() {
 }
 
 #[test]
-fn the_lines_of_a_talk_are_read_from_an_order_on() {
+fn the_lines_of_a_talk_are_read_by_index_from_an_order() {
     for name in ["session_lines::LINES", "past_lines::CHAT_LINES"] {
         assert_indexed(shared(name), "(session=? AND ord>?");
     }

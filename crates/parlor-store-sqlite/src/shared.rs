@@ -95,11 +95,12 @@ fn run(
     let mut statement = conn.prepare_cached(query.sql(DatabaseKind::Sqlite))?;
     let wanted = statement.parameter_count();
     let given = query.parameters().len();
-    // Any further ones are for PostgreSQL alone.
+    // Any further parameters are used only by PostgreSQL's version of the statement.
     let parameters = query
         .parameters()
         .get(..wanted)
         .ok_or(Error::InvalidParameterCount(given, wanted))?;
+
     let mut output = QueryOutput::default();
     for item in 0..query.items() {
         for (index, parameter) in parameters.iter().enumerate() {

@@ -1,5 +1,5 @@
-//! A statement that is run once: taken from the connection's cache, run and read in one call. One that runs in a loop
-//! is better prepared before it.
+//! Helpers that take a statement from the connection's cache, run it and read its rows in one call. A statement that
+//! runs in a loop should be prepared before the loop instead.
 
 use crate::fault::Result;
 use rusqlite::{Connection, OptionalExtension, Params, Row};
@@ -13,12 +13,12 @@ pub(crate) trait Statements {
         Ok(self.connection().prepare_cached(sql)?.execute(values)?)
     }
 
-    /// True when it gives a row.
+    /// Returns true if the statement returns a row.
     fn exists(&self, sql: &str, values: impl Params) -> Result<bool> {
         Ok(self.connection().prepare_cached(sql)?.exists(values)?)
     }
 
-    /// Its rows, each as `read` makes it.
+    /// Runs a statement and converts each row with `read`.
     fn rows<T>(
         &self,
         sql: &str,
@@ -30,7 +30,7 @@ pub(crate) trait Statements {
         Ok(rows.collect::<rusqlite::Result<_>>()?)
     }
 
-    /// Its first row, if it gives one.
+    /// Runs a statement and converts its first row, if there is one.
     fn row<T>(
         &self,
         sql: &str,
@@ -41,7 +41,7 @@ pub(crate) trait Statements {
         Ok(statement.query_row(values, read).optional()?)
     }
 
-    /// The first row of a statement that always gives one.
+    /// Like `row`, for a statement that always returns a row.
     fn one_row<T>(
         &self,
         sql: &str,

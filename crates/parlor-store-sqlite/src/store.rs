@@ -44,6 +44,7 @@ impl SqliteStore {
             Location::Memory => "open in memory".to_owned(),
             Location::File(path) => format!("open '{}'", path.display()),
         };
+
         let roles = if options.spares_disk {
             let roles = Box::pin(Self::open(SqliteOptions::memory(), clock.clone())).await?;
             roles.migrate().await?;
@@ -51,12 +52,14 @@ impl SqliteStore {
         } else {
             None
         };
+
         let is_ephemeral = options.lines == LineRetention::Passing;
         let ephemeral = is_ephemeral.then(|| Arc::new(EphemeralStore::new(clock.clone())));
         let readers = match &options.location {
             Location::Memory => None,
             Location::File(path) => Some(Readers::new(path.clone())),
         };
+
         let start = move || Writer::start(connect::writer(&options)?, clock, options.spares_disk);
         let started = tokio::task::spawn_blocking(start).await;
         let started = started.map_err(|error| PortError::terminal(&doing, error))?;
@@ -101,7 +104,7 @@ impl SqliteStore {
         self.read_any(doing, work).await.map(AnyResult::take)
     }
 
-    /// Runs `work` in one snapshot, with a world's numeric id. A world without one has nothing: the default.
+    /// Runs `work` in one snapshot, with a world's numeric id. Returns the default if the world has no id yet.
     pub(crate) async fn read_in<T: Default + Send + 'static>(
         &self,
         world: &Slug,

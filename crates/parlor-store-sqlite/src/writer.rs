@@ -149,6 +149,7 @@ impl Writer {
         let (requests, inbox) = mpsc::channel(QUEUE_MAX);
         let (notify, commits) = watch::channel(0);
         let is_rationed = Arc::new(AtomicBool::new(spares_disk));
+
         let service = Service {
             checkpoints: checkpoints.transpose()?,
             eraser: eraser.transpose()?,
@@ -252,6 +253,7 @@ impl Service {
             if is_rationed {
                 std::thread::sleep(self.ration.wait(std::time::Instant::now()));
             }
+
             let mut next = Some(first);
             let mut other = None;
             while let Some(request) = next.take() {
@@ -263,6 +265,7 @@ impl Service {
                     next = inbox.try_recv().ok();
                 }
             }
+
             if !group.is_empty() {
                 let changes = self.conn.total_changes();
                 self.write(&mut group);
@@ -271,6 +274,7 @@ impl Service {
                     self.ration.spend(std::time::Instant::now());
                 }
             }
+
             match other {
                 Some(WriteRequest::Alone(work)) => {
                     let turn = self.turn.lock();
@@ -310,8 +314,8 @@ impl Service {
             Err(Rollback::Whole(fault)) => {
                 let text = fault.to_string();
                 let mut first = Some(fault);
-                // One error, many callers: the first gets the error itself, the others its text. It is retryable for
-                // all of them or for none.
+                // The error can't be cloned, so the first caller gets the error itself and the others get its text. It
+                // is retryable for all of them or for none.
                 let is_retryable = first.as_ref().is_some_and(|f| f.at("").is_retryable());
                 end_all(group, || {
                     Err(first.take().unwrap_or_else(|| {
@@ -353,9 +357,11 @@ impl Service {
             erases: false,
             worlds: &mut self.worlds,
         };
+
         for job in group {
             job.run(&mut tx).map_err(Rollback::Request)?;
         }
+
         let logged = tx.logged;
         let eraser = self.eraser.as_ref().filter(|_| tx.erases);
         if eraser.is_some() {
@@ -363,6 +369,7 @@ impl Service {
             asked.map_err(Rollback::Whole)?;
         }
         self.conn.run("COMMIT", []).map_err(Rollback::Whole)?;
+
         if let Some(eraser) = eraser {
             eraser.ask();
         }

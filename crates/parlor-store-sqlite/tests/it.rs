@@ -1,4 +1,4 @@
-//! The store against the suite that every store passes, and what only this one promises.
+//! Runs the conformance suite that every store must pass, and tests what only this store promises.
 
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on says where")]
 
@@ -97,7 +97,7 @@ async fn two_processes_write_the_same_file_at_once() {
 }
 
 #[tokio::test]
-async fn what_one_process_writes_the_other_reads() {
+async fn one_process_reads_what_the_other_wrote() {
     let (one, other, _directory) = two().await;
     let world = Slug::new("friends").unwrap();
     one.set_paused(&world, true, chrono::DateTime::UNIX_EPOCH)
@@ -109,7 +109,7 @@ async fn what_one_process_writes_the_other_reads() {
 }
 
 #[tokio::test]
-async fn what_was_written_is_there_after_opening_again() {
+async fn written_data_survives_reopening_the_store() {
     let directory = tempfile::tempdir().unwrap();
     let world = Slug::new("friends").unwrap();
     for synchronous_full in [false, true] {
@@ -154,7 +154,7 @@ async fn a_closed_store_says_so() {
 }
 
 #[tokio::test]
-async fn a_store_that_is_not_migrated_says_how_to_mend_it() {
+async fn the_error_for_an_unmigrated_store_says_how_to_fix_it() {
     let store = open(SqliteOptions::memory()).await;
     let error = store
         .is_paused(&Slug::new("friends").unwrap())
@@ -168,7 +168,7 @@ async fn a_store_that_is_not_migrated_says_how_to_mend_it() {
 }
 
 #[tokio::test]
-async fn a_file_that_is_no_database_is_refused() {
+async fn a_file_that_is_not_a_database_is_refused() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("notes.txt");
     std::fs::write(&path, "dear diary, ".repeat(1_000)).unwrap();

@@ -24,7 +24,7 @@ use rusqlite::types::Value;
 /// `posts.kind` of a repost.
 const REPOST: i64 = 2;
 
-const IS_THERE: &str = "SELECT 1 FROM posts WHERE id = ?1";
+const EXISTS: &str = "SELECT 1 FROM posts WHERE id = ?1";
 const FEED: &str = "SELECT exchanges, status FROM conversations WHERE id = ?1";
 const INSERT: &str = "INSERT INTO posts (seq, id, world, author, kind, about, at)
      VALUES ((SELECT max(seq) FROM messages
@@ -203,20 +203,23 @@ impl Feeds for SqliteStore {
 fn put(tx: &mut Tx<'_>, post: &NewPost) -> Result<PostResult> {
     let id = post.message.id;
     let feed = post.feed.id;
-    if tx.exists(IS_THERE, params![id])? {
+    if tx.exists(EXISTS, params![id])? {
         return Ok(PostResult::Duplicate);
     }
     let found: Option<(u32, i64)> = tx.row(FEED, params![feed], decode)?;
     if found.is_some_and(|(_, status)| status == codec::CLOSED) {
         return Ok(PostResult::Closed);
     }
+
     let effects = post.effects(found.map(|(on_feed, _)| on_feed));
     let steps: Result<Vec<_>> = effects.iter().map(EncodedStep::encode).collect();
     commit::commit(tx, &steps?)?;
+
     let world = tx.world(post.feed.world.as_str())?;
     let at = post.message.created_at;
     let values = params![feed, id, world, post.author, post.kind, post.about, at];
     tx.run(INSERT, values)?;
+
     let count = match post.kind {
         PostKind::Post => return Ok(PostResult::Posted),
         PostKind::Reply => COUNT_REPLY,

@@ -1,4 +1,4 @@
-//! Writes a run's batches, each as a whole.
+//! Writes the results of a run's batches. Each batch is written completely or not at all.
 
 use crate::codec::{self, first, to_json};
 use crate::fault::Result;
@@ -11,23 +11,23 @@ use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, HouseholdRe
 use rusqlite::{CachedStatement, Connection};
 use uuid::Uuid;
 
-const LEFT: &str =
+const IS_PENDING: &str =
     "SELECT 1 FROM generation_batches WHERE run = ?1 AND number = ?2 AND tally IS NULL";
 /// Also clears the batch's range of owners, which is no longer needed.
 const DONE: &str = "UPDATE generation_batches SET tally = ?3, first_owner = zeroblob(16), \
      last_owner = zeroblob(16) WHERE run = ?1 AND number = ?2";
-const LAST: &str =
+const LAST_SEQ: &str =
     "SELECT max(ifnull((SELECT max(seq) FROM messages), 0), ?1, bulk) FROM removed_positions";
 const CHANGE: &str = "UPDATE companions SET mood = ?3, unhappy_count = ?4, activity = ?5, \
      busy_until = ?6, version = version + 1 WHERE id = ?1 AND version = ?2";
-const LEAVE: &str = "INSERT INTO runaways (id, world, owner, number, character, name, team_slot, \
+const ADD_RUNAWAY: &str = "INSERT INTO runaways (id, world, owner, number, character, name, team_slot, \
      unhappy_count, version, difficulty, attempts, ran_at, run) \
      SELECT id, world, owner, number, character, name, team_slot, unhappy_count, version + 1, ?3, 0, \
      ?4, ?5 FROM companions WHERE id = ?1 AND version = ?2";
-const GONE: &str = "DELETE FROM companions WHERE id = ?1";
+const DELETE_COMPANION: &str = "DELETE FROM companions WHERE id = ?1";
 const TIES: &str = "UPDATE households SET ties = coalesce(?3, ties), talks = coalesce(?4, talks) \
      WHERE world = ?1 AND owner = ?2";
-const HERE: &str = "SELECT 1 FROM households WHERE world = ?1 AND owner = ?2";
+const HOUSEHOLD_EXISTS: &str = "SELECT 1 FROM households WHERE world = ?1 AND owner = ?2";
 const CONVERSATION: &str = "INSERT INTO conversations (seq, id, world, kind, status, exchanges, carried, \
      asides, participants, topic, created_at, ended_at, owner, run, details) \
      VALUES ((SELECT max(conversation, ifnull((SELECT max(seq) FROM conversations), 0)) + 1 FROM removed_positions), \
@@ -63,16 +63,17 @@ fn write(
     run: &GenerationRun,
     batches: &[BatchResult],
 ) -> Result<Option<Vec<u32>>> {
-    let mut left = Vec::new();
+    let mut pending = Vec::new();
     for batch in batches {
-        if tx.exists(LEFT, params![run.id, batch.number])? {
-            left.push(batch);
+        if tx.exists(IS_PENDING, params![run.id, batch.number])? {
+            pending.push(batch);
         }
     }
+
     let conn = tx.conn;
     let world = tx.world(run.world.as_str())?;
     let mut statements = BulkStatements::new(conn, run, world)?;
-    for batch in &left {
+    for batch in &pending {
         for person in &batch.households {
             if !statements.person(person)? {
                 return Ok(None);
@@ -80,7 +81,7 @@ fn write(
         }
         conn.run(DONE, params![run.id, batch.number, to_json(&batch.tally)])?;
     }
-    Ok(Some(left.iter().map(|b| b.number).collect()))
+    Ok(Some(pending.iter().map(|b| b.number).collect()))
 }
 
 /// The statements, prepared once.
@@ -88,29 +89,29 @@ struct BulkStatements<'a> {
     conn: &'a Connection,
     run: &'a GenerationRun,
     world: i64,
-    next: i64,
+    next_seq: i64,
     change: CachedStatement<'a>,
     conversation: CachedStatement<'a>,
     message: CachedStatement<'a>,
     participant: CachedStatement<'a>,
     ties: CachedStatement<'a>,
-    here: CachedStatement<'a>,
+    household_exists: CachedStatement<'a>,
 }
 
 impl<'a> BulkStatements<'a> {
     fn new(conn: &'a Connection, run: &'a GenerationRun, world: i64) -> Result<Self> {
-        let last: i64 = conn.one_row(LAST, params![FIRST_BULK - 1], first)?;
+        let last: i64 = conn.one_row(LAST_SEQ, params![FIRST_BULK - 1], first)?;
         Ok(Self {
             conn,
             run,
             world,
-            next: last + 1,
+            next_seq: last + 1,
             change: conn.prepare_cached(CHANGE)?,
             conversation: conn.prepare_cached(CONVERSATION)?,
             message: conn.prepare_cached(MESSAGE)?,
             participant: conn.prepare_cached(PARTICIPANT)?,
             ties: conn.prepare_cached(TIES)?,
-            here: conn.prepare_cached(HERE)?,
+            household_exists: conn.prepare_cached(HOUSEHOLD_EXISTS)?,
         })
     }
 
@@ -129,6 +130,7 @@ impl<'a> BulkStatements<'a> {
                 return Ok(false);
             }
         }
+
         for runaway in &person.runaways {
             let values = params![
                 runaway.id,
@@ -137,12 +139,13 @@ impl<'a> BulkStatements<'a> {
                 self.run.at,
                 self.run.id,
             ];
-            let left = self.conn.run(LEAVE, values)?;
-            if left == 0 {
+            let moved = self.conn.run(ADD_RUNAWAY, values)?;
+            if moved == 0 {
                 return Ok(false);
             }
-            self.conn.run(GONE, params![runaway.id])?;
+            self.conn.run(DELETE_COMPANION, params![runaway.id])?;
         }
+
         if !self.ties(person)? {
             return Ok(false);
         }
@@ -158,7 +161,7 @@ impl<'a> BulkStatements<'a> {
     fn ties(&mut self, person: &HouseholdResult) -> Result<bool> {
         let owner = person.owner;
         if person.ties.is_none() && person.talks.is_none() {
-            return Ok(self.here.exists(params![self.world, owner])?);
+            return Ok(self.household_exists.exists(params![self.world, owner])?);
         }
         let ties = person.ties.as_deref().map(Tie::to_bytes);
         let talks = person.talks.as_deref().map(PastTalk::to_bytes);
@@ -182,10 +185,11 @@ impl<'a> BulkStatements<'a> {
             self.run.id,
             to_json(&talk.details),
         ])?;
+
         for (number, line) in (1_i64..).zip(&talk.lines) {
             let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
             self.message.execute(params![
-                self.next,
+                self.next_seq,
                 conversation,
                 self.world,
                 MessageId::derive(talk.id.0, &number.to_string()),
@@ -197,8 +201,9 @@ impl<'a> BulkStatements<'a> {
                 names,
                 line.text,
             ])?;
-            self.next += 1;
+            self.next_seq += 1;
         }
+
         for (place, participant) in (0_i64..).zip(&talk.participants) {
             self.participant.execute(params![
                 conversation,
@@ -211,6 +216,7 @@ impl<'a> BulkStatements<'a> {
                 participant.after,
             ])?;
         }
+
         if talk.details.coins > 0 {
             let key = format!("found {}", talk.id);
             let values = params![owner, key, talk.details.coins, self.run.at];

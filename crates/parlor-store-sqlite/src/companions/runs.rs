@@ -153,9 +153,10 @@ impl Generation for SqliteStore {
     ) -> PortResult<BulkOutcome> {
         let run = Arc::new(run.clone());
         let batches = Arc::new(batches);
-        let its = Arc::clone(&run);
-        let parts = Arc::clone(&batches);
-        let write = move |tx: &mut Tx<'_>| bulk::write_or_undo(tx, &its, &parts);
+        let run_to_write = Arc::clone(&run);
+        let batches_to_write = Arc::clone(&batches);
+        let write =
+            move |tx: &mut Tx<'_>| bulk::write_or_undo(tx, &run_to_write, &batches_to_write);
         if let Some(numbers) = self.write("write a part of a run", write).await? {
             return Ok(BulkOutcome::Applied(numbers));
         }
@@ -197,14 +198,15 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
     let conn = tx.conn;
     let mut known = conn.row(DUE, params![world, run.due_at], decode)?;
     if known.is_none() && run.unless_running {
-        known = conn.row(RUNNING, params![world, most(run), run.only], decode)?;
+        known = conn.row(RUNNING, params![world, people_max(run), run.only], decode)?;
     }
     if let Some(id) = known {
         return found(conn, id);
     }
+
     let ordinal: i64 = conn.one_row(ORDINAL, params![world], first)?;
     let id = run.id(ordinal.unsigned_abs());
-    let planned = cut(conn, world, id, run)?;
+    let planned = create_batches(conn, world, id, run)?;
     let values = params![
         id,
         world,
@@ -220,32 +222,34 @@ fn begin(tx: &mut Tx<'_>, run: &NewCompanionRun) -> Result<GenerationRun> {
 }
 
 /// The maximum number of people in a run, as a `LIMIT`.
-fn most(run: &NewCompanionRun) -> i64 {
-    let most = run.accounts_max;
-    most.map_or(-1, |most| i64::try_from(most).unwrap_or(-1))
+fn people_max(run: &NewCompanionRun) -> i64 {
+    let people_max = run.accounts_max;
+    people_max.map_or(-1, |people_max| i64::try_from(people_max).unwrap_or(-1))
 }
 
 /// Splits the households into batches and returns the number of households.
-fn cut(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result<i64> {
+fn create_batches(conn: &Connection, world: i64, id: Uuid, run: &NewCompanionRun) -> Result<i64> {
     let mut people = conn.prepare_cached(PEOPLE)?;
     let mut add = conn.prepare_cached(BATCH)?;
     let mut planned = 0_i64;
     let mut number = 0_i64;
-    let mut held = 0_u32;
+    let mut in_batch = 0_u32;
     let mut bounds: Option<(Uuid, Uuid)> = None;
-    let mut rows = people.query(params![world, most(run), run.only])?;
+
+    let mut rows = people.query(params![world, people_max(run), run.only])?;
     while let Some(row) = rows.next()? {
         let owner = codec::uuid(row, 0)?;
         bounds = Some((bounds.map_or(owner, |(first, _)| first), owner));
-        held += 1;
+        in_batch += 1;
         planned += 1;
-        if held == run.batch.max(1)
+        if in_batch == run.batch.max(1)
             && let Some((first, last)) = bounds.take()
         {
             add.execute(params![id, number, first, last])?;
-            (number, held) = (number + 1, 0);
+            (number, in_batch) = (number + 1, 0);
         }
     }
+
     if let Some((first, last)) = bounds {
         add.execute(params![id, number, first, last])?;
     }

@@ -57,12 +57,14 @@ pub(crate) fn holds(
     if current(conn, world)?.is_none_or(|(now, ..)| now != run) {
         return Ok(false);
     }
+
     if let Some(id) = arrives {
         let found = conn.row(STATE, params![id], decode)?;
         if found != Some((MoveState::Sent, run)) {
             return Ok(false);
         }
     }
+
     let mut is_there = conn.prepare_cached(IS_THERE)?;
     for (n, EncodedMove { new, .. }) in moves.iter().enumerate() {
         if is_made(conn, &new.made.id)? {

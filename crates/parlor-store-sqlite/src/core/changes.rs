@@ -28,8 +28,8 @@ pub(crate) fn messages_query() -> String {
     )
 }
 
-/// Happenings after a position, except those of what has been removed. The world's name is in its column even if there
-/// is no conversation.
+/// Happenings after a position, except those whose conversation or move has been removed. The world's name is in its
+/// usual column even if there is no conversation.
 pub(crate) fn happenings_query() -> String {
     format!(
         "SELECT {CONVERSATION}, h.seq, h.kind, h.exchanges, h.pace, ifnull(h.moved, v.data),

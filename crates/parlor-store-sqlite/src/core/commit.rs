@@ -224,12 +224,14 @@ fn write_step(
     let Some(pass) = check(statements, tx, step)? else {
         return Ok(CommitOutcome::Stale);
     };
+
     let mut ended = Vec::new();
     for (conversation, participants) in &step.opened {
         let opened = open(tx, conversation, participants)?;
         let end = conversation.ended_at.map(|at| (conversation.exchanges, at));
         ended.extend(opened.zip(end));
     }
+
     for (message, said) in step.messages.iter().enumerate() {
         if let Some((order, position)) = say(tx, statements, step, said, pass)? {
             lines.push(MessagePosition {
@@ -240,6 +242,7 @@ fn write_step(
             });
         }
     }
+
     if let Pass::Advance {
         id,
         found,
@@ -253,10 +256,12 @@ fn write_step(
             tracing::trace!(conversation.id = %id, "closed by its last line");
         }
     }
+
     // Close the conversations that were created closed, because their first line is also their last.
     for ((seq, world), (exchanges, time)) in ended {
         close(tx, seq, world, exchanges, time)?;
     }
+
     if let Guard::Travel {
         world,
         run,
@@ -267,6 +272,7 @@ fn write_step(
         let world = tx.world(world.as_str())?;
         arrivals::write(tx, world, *run, arrives.as_ref(), *at, &step.moves)?;
     }
+
     for sending in &step.sends {
         keep_row(tx, &mut statements.sending, sending)?;
     }
@@ -369,6 +375,7 @@ fn open(
     if tx.run(INSERT_CONVERSATION, values)? == 0 {
         return Ok(None);
     }
+
     let seq = tx.conn.last_insert_rowid();
     let at = conversation.created_at;
     happen(tx, OPENED, world, Some(seq), conversation.exchanges, at)?;
@@ -437,6 +444,7 @@ fn say(
             (found, message.order, position)
         }
     };
+
     let change = tx.next_change()?;
     statements.message.execute(params![
         change,

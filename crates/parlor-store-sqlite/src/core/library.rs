@@ -62,6 +62,7 @@ pub(crate) fn conversations_query(
         Value::from(after.map_or(i64::MAX, |cursor| cursor.major)),
         Value::from(one_more(limit)),
     ];
+
     let mut conditions = String::new();
     let mut and = |condition: &str, value: Value| {
         values.push(value);
@@ -92,6 +93,7 @@ pub(crate) fn conversations_query(
             values.len()
         ));
     }
+
     let Some(name) = &filter.participant else {
         let sql = format!(
             "SELECT {CONVERSATION} FROM conversations AS c CROSS JOIN worlds AS w ON w.id = c.world
@@ -99,6 +101,7 @@ pub(crate) fn conversations_query(
         );
         return (sql, values);
     };
+
     // Names are stored one per line, so a name with a line feed matches nobody.
     let name = if name.contains('\n') { "\n" } else { name };
     values.push(name.to_owned().into());

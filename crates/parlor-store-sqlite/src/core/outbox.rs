@@ -192,10 +192,12 @@ fn take(
             due.extend(conn.rows(&stale_query(), values, read_row)?);
         }
     }
+
     due.sort_by_key(|(seq, row)| (row.due_at, *seq));
     // A world may have been named twice.
     due.dedup_by_key(|(seq, _)| *seq);
     due.truncate(usize::try_from(limit).unwrap_or(usize::MAX));
+
     let mut mark = conn.prepare_cached("UPDATE outbox SET taken_at = ?2 WHERE seq = ?1")?;
     for (seq, _) in &due {
         mark.execute(params![seq, now])?;
@@ -225,6 +227,7 @@ fn keep(tx: &mut Tx<'_>, letter: &DeadLetter, sending: Option<&EncodedRow>) -> R
         sending.map(|sending| sending.data.as_str()),
     ];
     tx.run(INSERT_LETTER, values)?;
+
     let named = letter.id.parse::<EventId>().ok();
     for id in [named, envelope.map(|e| e.id)].into_iter().flatten() {
         tx.run(CLEAR, params![id])?;
@@ -262,6 +265,7 @@ fn take_letters(
         let drop = format!("DELETE FROM dead_letters WHERE {CHOSEN}");
         return Ok(conn.run(&drop, params![world, ids])? as u64);
     }
+
     let park = format!(
         "INSERT OR REPLACE INTO outbox (id, world, due_at, taken_at, inbox, conversation, \
              recipient, sent_at, traceparent, kind, data)

@@ -148,6 +148,7 @@ fn scene(
     if conversation.lines() == 0 && request.message.is_none() {
         recent.begin(&conversation);
     }
+
     let place = MessageContext::of(&conversation);
     let (message, memory) = match remember(newest, seq, place, request, true)? {
         (None, _) if request.message.is_some() => remember(newest, seq, place, request, false)?,
@@ -180,6 +181,7 @@ fn remember(
     let mut message = None;
     let mut memory = Vec::new();
     let mut rows = newest.query(params![seq])?;
+
     while memory.len() < window || (wanted.is_some() && message.is_none()) {
         let Some(row) = rows.next()? else { break };
         let is_wanted = wanted.is_some() && message.is_none();

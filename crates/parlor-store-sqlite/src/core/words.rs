@@ -20,11 +20,11 @@ pub(crate) const UNINDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.
      m.audience, m.text FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world \
      WHERE m.seq > ?1 AND m.seq < 4611686018427387904 ORDER BY m.seq LIMIT ?2";
 const ADD: &str = "INSERT INTO line_words (rowid, terms) VALUES (?1, ?2)";
-/// A message, if the index has got as far as that.
+/// Selects a message, if the indexer has reached it.
 const INDEXED: &str = "SELECT m.seq, m.world, w.name, m.speaker, m.addressees, m.audience, m.text
      FROM messages AS m CROSS JOIN worlds AS w ON w.id = m.world
      WHERE m.seq = ?1 AND m.seq <= (SELECT seq FROM words_done)";
-/// The index keeps no text, so it has to be told the terms that a line was added with.
+/// The index stores no text, so removing a line requires the terms that it was added with.
 const REMOVE: &str = "INSERT INTO line_words (line_words, rowid, terms) VALUES ('delete', ?1, ?2)";
 const START_OVER: &str = "INSERT INTO line_words (line_words) VALUES ('delete-all');
      DELETE FROM word_counts; DELETE FROM word_volumes; UPDATE words_done SET seq = 0";
@@ -85,18 +85,20 @@ impl IndexBatch {
         let Some(last) = self.lines.last().filter(|_| done == self.after) else {
             return Ok(0);
         };
+
         // Lines may have been removed or restored meanwhile.
         let between = "SELECT count(*) FROM messages WHERE seq > ?1 AND seq <= ?2";
         if tx.one_row(between, [done, last.seq], first::<u32>)? as usize != self.lines.len() {
             return Ok(0);
         }
+
         apply(tx.conn, &self.lines, ADD, 1)?;
         tx.run("UPDATE words_done SET seq = ?1", params![last.seq])?;
         Ok(u32::try_from(self.lines.len()).unwrap_or(u32::MAX))
     }
 }
 
-/// Runs `sql` for each line, and counts its words `times` times.
+/// Runs `sql` for each line, and adjusts the word counts. `times` is 1 for added lines and -1 for removed ones.
 fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> Result<()> {
     let mut counts: BTreeMap<(i64, &str), i64> = BTreeMap::new();
     let mut volumes: BTreeMap<i64, (i64, i64)> = BTreeMap::new();
@@ -109,6 +111,7 @@ fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> R
         let volume = volumes.entry(line.world).or_default();
         *volume = (volume.0 + times, volume.1 + times * line.length);
     }
+
     let mut count = conn.prepare_cached(COUNT_WORD)?;
     for ((world, word), lines) in counts {
         count.execute(params![world, word, lines])?;
@@ -116,6 +119,7 @@ fn apply(conn: &Connection, lines: &[UnindexedLine], sql: &str, times: i64) -> R
             conn.run(FORGET_WORD, params![world, word])?;
         }
     }
+
     for (world, (lines, words)) in volumes {
         conn.run(COUNT_LINES, params![world, lines, words])?;
     }
@@ -129,10 +133,10 @@ fn indexed_lines(conn: &Connection, messages: &[i64]) -> Result<Vec<UnindexedLin
         .collect()
 }
 
-/// Takes messages out of the index, before they are deleted.
+/// Removes messages from the index. Call this before they are deleted.
 pub(crate) fn forget(conn: &Connection, messages: &[i64]) -> Result<()> {
     match apply(conn, &indexed_lines(conn, messages)?, REMOVE, -1) {
-        // More was to be taken out than is in it: another version has cut these lines into fewer words.
+        // The index lacks terms that were to be removed, because another version split these lines into fewer words.
         Err(Fault::Sqlite(error))
             if error
                 .sqlite_error()
@@ -150,7 +154,7 @@ pub(crate) fn restore(conn: &Connection, messages: &[i64]) -> Result<()> {
     apply(conn, &indexed_lines(conn, messages)?, ADD, 1)
 }
 
-/// One step of rewriting the index without what it has forgotten. False if there was nothing left to do.
+/// Runs one step of rewriting the index without its removed entries. Returns false if there was nothing left to do.
 pub(crate) fn merge(conn: &Connection, pages: i64) -> Result<bool> {
     let before = conn.total_changes();
     conn.run(

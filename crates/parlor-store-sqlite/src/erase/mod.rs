@@ -1,11 +1,12 @@
 //! Erases permanently deleted data from the files too, by SQLite's own means.
 //!
-//! `secure_delete` overwrites a row where it stands. Two kinds of copies are left. Earlier versions of its page are in
-//! the write-ahead log, which is emptied at once. And when SQLite moved the row to make room, it may have left a copy
-//! in the unused part of a page; only `VACUUM` removes those. That holds up writers, so [`schedule`] rations it.
+//! `secure_delete` overwrites a row in place, but leaves two kinds of copies. Earlier versions of the row's page are in
+//! the write-ahead log, which is therefore emptied at once. And when SQLite moved the row to make room, it may have
+//! left a copy in the unused part of a page. Only `VACUUM` removes those. It blocks writers, so [`schedule`] limits how
+//! often it runs.
 //!
 //! A transaction that deletes also adds a row to the `erasures` table, and a background thread does the rest. The row
-//! is deleted when all is done, so what one process leaves undone, the next server finishes.
+//! is deleted only when the erasure is complete, so the next server finishes whatever a process leaves undone.
 
 mod schedule;
 
@@ -86,7 +87,7 @@ impl Eraser {
         let _ = self.asked.try_send(());
     }
 
-    /// Stops the thread after it has done what is due of this process's erasures, unless that takes too long.
+    /// Stops the thread once it has finished this process's due erasures, unless that takes too long.
     pub(crate) fn end(self) {
         drop(self.asked);
         if self.thread.join().is_err() {
@@ -95,11 +96,11 @@ impl Eraser {
     }
 }
 
-/// How far a pass came.
+/// The outcome of a pass.
 enum Erasure {
     /// Nothing more is due.
     Done,
-    /// The file was rewritten a moment ago; the next time is after this long.
+    /// The file was rewritten a moment ago, and may be rewritten again after this long.
     Resting(Duration),
     /// Another connection is in the way.
     Blocked,
@@ -138,7 +139,7 @@ impl EraseTask {
         }
     }
 
-    /// The last passes of a store that closes.
+    /// Runs the last passes while the store closes.
     fn finish(mut self) {
         let ends = Instant::now() + END_WITHIN;
         while self.is_requested {
@@ -170,20 +171,22 @@ impl EraseTask {
         erasure
     }
 
-    /// Carries out the requests of all processes, as far as they are due.
+    /// Carries out the due requests of all processes.
     fn erase(&mut self) -> Result<Erasure> {
         let oldest: Option<i64> = self.conn.one_row(OLDEST, [], first)?;
         let latest: Option<i64> = self.conn.one_row(LATEST, [], first)?;
         let (Some(oldest), Some(latest)) = (oldest, latest) else {
             return Ok(Erasure::Done);
         };
+
         if self.out_of_log < latest {
             if !self.empty_log()? {
                 return Ok(Erasure::Blocked);
             }
             self.out_of_log = latest;
         }
-        // While a reader holds the log, a second rewriting would only make it longer.
+
+        // Don't rewrite twice for one request. While a reader holds the log, that would only make the log longer.
         if self.out_of_pages < oldest {
             let bytes = self.conn.one_row(BYTES, [], first::<i64>)?.unsigned_abs();
             let waited = codec::micros(self.clock.now()).saturating_sub(oldest);
@@ -200,6 +203,7 @@ impl EraseTask {
             }
             self.out_of_pages = latest;
         }
+
         if !self.empty_log()? {
             return Ok(Erasure::Blocked);
         }
@@ -214,7 +218,7 @@ impl EraseTask {
         })
     }
 
-    /// Writes the whole file anew, while other writers wait. Returns false if that failed.
+    /// Rewrites the whole file while other writers wait. Returns false if that failed.
     fn rewrite(&mut self, bytes: u64) -> bool {
         let path = self.path.display();
         let turn = self.turn.lock();
@@ -222,18 +226,20 @@ impl EraseTask {
         let rewritten = self.conn.execute_batch("VACUUM");
         drop(turn);
         self.rests_until = Instant::now() + schedule::rest(bytes);
+
         let Err(error) = rewritten else {
             let millis = began.elapsed().as_millis();
             tracing::info!(%path, bytes, millis, "sqlite: wrote the file anew, without what was deleted");
             return true;
         };
+
         tracing::warn!(
             %path,
             %error,
             "sqlite: copies of what was deleted may be left in the file until it can be written anew, which is tried \
              again: that needs its size in free space, both beside it and in the temporary directory (SQLITE_TMPDIR)"
         );
-        // This gives back the space that the attempt took.
+        // Have the log emptied again, which frees the space that the attempt took.
         self.out_of_log = 0;
         false
     }
@@ -247,6 +253,7 @@ impl EraseTask {
         let log = checkpoint(&self.conn, "TRUNCATE");
         self.conn.busy_timeout(connect::BUSY_TIMEOUT)?;
         drop(turn);
+
         if log?.is_busy {
             self.wait_for_readers();
             return Ok(false);

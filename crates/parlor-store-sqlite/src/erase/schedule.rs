@@ -1,4 +1,4 @@
-//! When the file is written anew. Writers wait meanwhile, for a time that grows with its size.
+//! Decides when the file is rewritten. Writers wait meanwhile, for a time that grows with the file's size.
 //!
 //! `docs/accounts.md` promises these times.
 
@@ -25,7 +25,7 @@ pub(super) fn rewrite(bytes: u64, waited: Duration) -> Rewrite {
     }
 }
 
-/// The pause after an attempt: a second for each MiB, so that people who keep deleting take little of the writers' time.
+/// The pause after an attempt is one second per MiB, so that repeated deletions take little of the writers' time.
 pub(super) fn rest(bytes: u64) -> Duration {
     Duration::from_secs(bytes.div_ceil(MIB)).min(REST_MAX)
 }

@@ -46,7 +46,7 @@ impl Book {
         Self::open(dir, Arc::new(ManualClock::new(SystemClock.now()))).await
     }
 
-    /// Rows of these lengths, which are nobody's.
+    /// Adds rows of these lengths that belong to nobody.
     async fn add_others(&self, lengths: Vec<usize>) {
         let add = move |tx: &mut crate::writer::Tx<'_>| {
             tx.conn.execute_batch("CREATE TABLE others (text TEXT)")?;
@@ -64,7 +64,7 @@ impl Book {
         self.store.read("count", count).await.unwrap()
     }
 
-    /// Many people's lines, of every length, in the order in which people talk: all mixed up.
+    /// Adds lines of varying length from many people, interleaved as they would be in real use.
     async fn fill(&self, seed: u64) {
         let fill = move |tx: &mut crate::writer::Tx<'_>| {
             let mut dice = Dice::new(seed, Uuid::nil()).roll("fill");
@@ -128,7 +128,7 @@ fn name(person: usize) -> String {
 }
 
 #[tokio::test]
-async fn who_is_deleted_leaves_the_files_and_nobody_else_does() {
+async fn only_the_deleted_peoples_data_is_erased_from_the_files() {
     let book = Book::new().await;
     book.fill(1).await;
     let others = book.store.clone();
@@ -139,6 +139,7 @@ async fn who_is_deleted_leaves_the_files_and_nobody_else_does() {
             others.remember_key(&key, "digest", now).await.unwrap();
         }
     });
+
     for gone in [0..10, 10..20] {
         for person in gone.clone() {
             book.delete(person).await;
@@ -148,6 +149,7 @@ async fn who_is_deleted_leaves_the_files_and_nobody_else_does() {
         }
     }
     writing.abort();
+
     assert_eq!(book.verdict().await, "ok");
     let whole = "SELECT count(*) FROM sessions AS s JOIN session_lines AS l ON l.session = s.seq
                  WHERE l.text LIKE s.username || ' blah%'";
@@ -186,7 +188,7 @@ async fn erasing_changes_no_other_row_where_pages_have_reserved_bytes() {
 }
 
 #[tokio::test]
-async fn a_large_file_is_written_anew_within_a_day_also_by_the_next_server() {
+async fn a_large_file_is_rewritten_within_a_day_even_after_a_restart() {
     let book = Book::new().await;
     let mebibytes = schedule::PROMPT_BYTES_MAX >> 20;
     book.add_others(vec![1 << 20; mebibytes as usize]).await;

@@ -142,7 +142,7 @@ impl TravelStore for SqliteStore {
 }
 
 impl SqliteStore {
-    /// Runs `work` on a world's current run. A world without one has nothing: the default.
+    /// Runs `work` on a world's current run. Returns the default if the world has no run.
     async fn read_run<T: Default + Send + 'static>(
         &self,
         world: &Slug,
@@ -172,6 +172,7 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
         return Ok(record);
     };
     record.run = Some(run);
+
     if let Some(id) = &request.arrival {
         let made = conn.row(
             "SELECT id, data, state, arrived_at FROM moves WHERE id = ?1",
@@ -196,6 +197,7 @@ fn place(conn: &Connection, request: &PlaceRequest) -> Result<PlaceRecord> {
     record
         .here
         .sort_by(|a, b| (a.since, &a.slug).cmp(&(b.since, &b.slug)));
+
     let mut crowd = conn.prepare_cached(CROWD)?;
     for place in &request.crowds {
         let asked = params![world, place, run];
@@ -236,6 +238,7 @@ fn begin(tx: &mut Tx<'_>, run: &NewTravelRun, sends: &[EncodedRow]) -> Result<bo
     if begun == 0 {
         return Ok(false);
     }
+
     // Characters who have left the cast no longer have a location.
     tx.run("DELETE FROM whereabouts WHERE world = ?1", params![world])?;
     for (character, place) in &run.cast {

@@ -67,6 +67,7 @@ pub(super) fn recent_moves(
     for made in moves.take(request.limit as usize) {
         add(made?);
     }
+
     let mut own = conn.prepare_cached(&format!(
         "{MOVE} FROM travellers AS t JOIN moves AS m ON m.seq = t.move
          WHERE t.run = ?1 AND t.character = ?2 ORDER BY t.nth DESC LIMIT ?3"

@@ -22,6 +22,7 @@ pub(super) fn waiting(
         format!("{MOVE} FROM moves AS m WHERE m.run = ?1 AND m.made_by = ?2 AND m.state = 0");
     let mut found = conn.rows(&starts, params![run, MovedBy::Start], read_move)?;
     found.retain(|made| places.contains(&made.to.slug));
+
     let coming = format!(
         "{MOVE} FROM moves AS m WHERE m.id IN (SELECT move FROM whereabouts
          WHERE world = ?1 AND place = ?2 AND state = 0 AND run = ?3)"
@@ -29,6 +30,7 @@ pub(super) fn waiting(
     for place in places {
         found.extend(conn.rows(&coming, params![world, place, run], read_move)?);
     }
+
     found.sort_by_key(|made| (made.sent_at, made.id));
     found.dedup_by_key(|made| made.id);
     let mut groups = Vec::with_capacity(found.len());
