@@ -124,6 +124,23 @@ async fn only_a_confirmed_setting_shortens_the_retention_on_postgresql() {
 }
 
 #[tokio::test]
+async fn a_longer_setting_also_withdraws_the_announcement_for_a_world_that_does_not_run() {
+    let dir = old_store_with_bounds();
+    up(&dir, "retention = '1d'").await.kill();
+    let confirmed = retention(&dir, "--confirm --world chatlings").await;
+    assert!(confirmed.contains("keeps 1d of chatlings"), "{confirmed}");
+    assert!(confirmed.contains("announced for friends"), "{confirmed}");
+
+    std::fs::write(dir.path().join("parlor.toml"), "retention = 'keep'").unwrap();
+    let only_companions = "up companions --quiet --listen=127.0.0.1:0";
+    let mut server = Server::start("parlor up", parlor(&dir, only_companions));
+    server.ready().await;
+    let shown = retention(&dir, "--confirm").await;
+    assert!(shown.starts_with("no shorter"), "{shown}");
+    assert!(shown.contains("keeps everything"), "{shown}");
+}
+
+#[tokio::test]
 async fn deletion_waits_after_a_jump_of_the_clock_until_that_is_confirmed() {
     for (last_seen, jump) in [("2020", "jumped forwards"), ("2120", "jumped backwards")] {
         let dir = old_store();
@@ -138,6 +155,9 @@ async fn deletion_waits_after_a_jump_of_the_clock_until_that_is_confirmed() {
         server.log_with(jump).await;
         assert!(retention(&dir, "").await.contains(jump));
         assert_ne!(count(&dir, "sessions"), 0);
+        let doctor = format!("doctor --url {}", server.api().await.base);
+        let report = ended(parlor(&dir, &doctor)).await.out;
+        assert!(report.contains("FAIL retention"), "{report}");
 
         retention(&dir, "--confirm-clock").await;
         until("the talks are gone", || async {

@@ -55,6 +55,11 @@ impl ClockRecord {
         }
     }
 
+    /// True if the latest jump went back to before the trusted time.
+    pub fn is_behind(&self) -> bool {
+        self.jump.is_some_and(|jump| jump.to < self.trusted_at)
+    }
+
     /// When deletion resumes: a day after the jump, and not before the clock has caught up with the trusted time.
     pub fn waits_until(&self) -> Option<DateTime<Utc>> {
         let jump = self.jump?;

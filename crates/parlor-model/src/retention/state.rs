@@ -45,6 +45,7 @@ pub struct RetentionRequest {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RetentionNotice {
     pub request: RetentionRequest,
+    /// When its day of notice begins.
     announced_at: DateTime<Utc>,
     /// When a process last asked for it. It lapses if none does, so a mistake that was undone has no later effect.
     renewed_at: DateTime<Utc>,
@@ -70,7 +71,7 @@ impl RetentionRule {
         self.overrides_file = request.overrides_file;
     }
 
-    fn request(&mut self, request: RetentionRequest, now: DateTime<Utc>, trusts_clock: bool) {
+    fn request(&mut self, request: RetentionRequest, now: DateTime<Utc>, clock: ClockRecord) {
         // A process without the setting leaves alone what another process has announced with it.
         let may_change_notice =
             request.is_explicit || self.notice.is_none_or(|notice| !notice.request.is_explicit);
@@ -84,8 +85,12 @@ impl RetentionRule {
             return;
         }
 
+        let trusts_clock = clock.jump.is_none();
         match &mut self.notice {
             Some(notice) if notice.request == request => {
+                if trusts_clock {
+                    notice.announced_at = notice.announced_at.min(now);
+                }
                 if trusts_clock && notice.takes_effect_at() <= now {
                     self.confirm();
                 } else if now - notice.renewed_at >= RECORD_EVERY {
@@ -93,9 +98,11 @@ impl RetentionRule {
                 }
             }
             _ => {
+                // Correcting a clock that is behind must not use up the day of notice.
+                let postponed_to = clock.waits_until().filter(|_| clock.is_behind());
                 self.notice = Some(RetentionNotice {
                     request,
-                    announced_at: now,
+                    announced_at: postponed_to.unwrap_or(now),
                     renewed_at: now,
                 });
             }
@@ -179,8 +186,28 @@ impl RetentionState {
         request: RetentionRequest,
         now: DateTime<Utc>,
     ) {
-        let trusts_clock = self.clock.is_none_or(|clock| clock.jump.is_none());
-        self.rule_mut(scope).request(request, now, trusts_clock);
+        let clock = self.clock.unwrap_or(ClockRecord::trusting(now));
+        self.rule_mut(scope).request(request, now, clock);
+    }
+
+    /// Applies the harmless part of a setting to a world that the process doesn't run: a longer retention takes effect,
+    /// and notices of other values are withdrawn.
+    pub fn extend_setting_to(&mut self, world: &Slug, setting: RetentionSetting) {
+        let Some(rule) = self.worlds.get_mut(world) else {
+            return;
+        };
+
+        let RetentionSetting::All(retention) = setting else {
+            rule.overrides_file = false;
+            rule.notice.take_if(|notice| notice.request.overrides_file);
+            return;
+        };
+        rule.notice
+            .take_if(|notice| notice.request.retention != retention);
+        if !retention.is_shorter_than(rule.in_force) {
+            rule.in_force = retention;
+            rule.overrides_file = true;
+        }
     }
 
     /// Applies a request without notice, which is safe for a scope that has no data yet.
@@ -270,6 +297,37 @@ mod tests {
         for file in ["file keep", "file 30d"] {
             let runs = [(0, "7d"), (1, file), (24, "7d")];
             assert_eq!(after(&runs), pair("7d", None), "{file}");
+        }
+    }
+
+    #[test]
+    fn correcting_a_clock_that_is_behind_does_not_shorten_the_notice() {
+        for behind in [1, 20, 25] {
+            let runs = [(0, "keep"), (-behind, "1d"), (0, "1d"), (23, "1d")];
+            assert_eq!(after(&runs), pair("keep", Some("1d")), "{behind}");
+            let later = [&runs[..], &[(47, "1d")]].concat();
+            assert_eq!(after(&later), pair("1d", None), "{behind}");
+        }
+    }
+
+    #[test]
+    fn a_setting_never_leaves_a_shorter_notice_for_a_world_that_does_not_run() {
+        let world: Slug = "hogwarts".parse().unwrap();
+        let scope = RetentionScope::World(world.clone());
+        let from_file = |text: &str| RetentionRequest {
+            retention: text.parse().unwrap(),
+            overrides_file: false,
+            is_explicit: false,
+        };
+
+        for (setting, in_force) in [("keep", "keep"), ("100d", "100d"), ("1d", "30d")] {
+            let mut state = RetentionState::default();
+            state.adopt(&scope, from_file("30d"));
+            state.request(&scope, from_file("7d"), DateTime::UNIX_EPOCH);
+
+            state.extend_setting_to(&world, setting.to_owned().try_into().unwrap());
+            assert_eq!(state.in_force(&scope).to_string(), in_force);
+            assert_eq!(state.notices().count(), 0, "{setting}");
         }
     }
 

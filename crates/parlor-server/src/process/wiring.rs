@@ -526,6 +526,10 @@ pub fn bind_place(place: &Place, ip: IpAddr) -> Option<TcpListener> {
     bind().inspect_err(warn).ok()
 }
 
+#[derive(Debug, thiserror::Error)]
+#[error("another server uses the data directory '{}': stop it, or set --data-dir", .0.display())]
+pub struct DataDirInUse(pub std::path::PathBuf);
+
 /// Locks the embedded default's directory, which one server at a time may use. Commands may use it alongside.
 pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
     let dir = &settings.data_dir;
@@ -539,10 +543,7 @@ pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
         private::create(&path).with_context(|| format!("'{}' can't be made", path.display()))?;
     match file.try_lock() {
         Ok(()) => Ok(Some(file)),
-        Err(std::fs::TryLockError::WouldBlock) => bail!(
-            "another server uses the data directory '{}': stop it, or set --data-dir",
-            dir.display()
-        ),
+        Err(std::fs::TryLockError::WouldBlock) => Err(DataDirInUse(dir.clone()).into()),
         Err(std::fs::TryLockError::Error(error)) => {
             Err(error).with_context(|| format!("'{}' can't be locked", path.display()))
         }

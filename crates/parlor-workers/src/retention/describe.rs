@@ -55,8 +55,22 @@ pub async fn describe_in_force(
     })
 }
 
+/// Describes all the reasons why deletion waits.
+pub async fn describe_waits(
+    store: &dyn Store,
+    state: &RetentionState,
+    now: DateTime<Utc>,
+) -> PortResult<Vec<RetentionWait>> {
+    let mut waits = Vec::new();
+    for (scope, notice) in state.notices() {
+        waits.push(describe_notice(store, &scope, notice, now).await?);
+    }
+    waits.extend(describe_jump(store, state).await?);
+    Ok(waits)
+}
+
 /// Describes a shorter retention that is announced, with what it will delete.
-pub async fn describe_notice(
+pub(super) async fn describe_notice(
     store: &dyn Store,
     scope: &RetentionScope,
     notice: RetentionNotice,
@@ -87,27 +101,40 @@ pub async fn describe_notice(
     })
 }
 
-/// Describes the jump of the clock that holds up deletion, if there is one.
-pub fn describe_clock(state: &RetentionState) -> Option<RetentionWait> {
-    let clock = state.clock_in_doubt()?;
-    let jump = clock.jump?;
+/// Describes the jump of the clock that holds up deletion, if there is one, with what will be deleted after the wait.
+pub(super) async fn describe_jump(
+    store: &dyn Store,
+    state: &RetentionState,
+) -> PortResult<Option<RetentionWait>> {
+    let Some(clock) = state.clock_in_doubt() else {
+        return Ok(None);
+    };
+    let (Some(jump), Some(until)) = (clock.jump, clock.waits_until()) else {
+        return Ok(None);
+    };
+
+    let mut counts = ExpiryCounts::default();
+    for (scope, rule) in state.rules() {
+        counts.merge(ExpiryCounts::preview(store, &scope, rule.in_force, until).await?);
+    }
+
     let cause = if jump.to > jump.from {
         "the clock has jumped forwards, or no server ran,"
     } else {
         "the clock has jumped backwards"
     };
-
     let what = format!(
-        "{cause} from {} to {}, so nothing is deleted before {}",
+        "{cause} from {} to {}, so nothing is deleted before {}. Retention will then delete {}",
         minute(jump.from),
         minute(jump.to),
-        minute(clock.waits_until()?)
+        minute(until),
+        in_brackets(&counts)
     );
-    Some(RetentionWait {
+    Ok(Some(RetentionWait {
         what,
         remedy: "correct the clock if it is wrong; if it is right, `parlor retention --confirm-clock` ends the wait",
-        needs_attention: jump.to < clock.trusted_at,
-    })
+        needs_attention: clock.is_behind() || !counts.is_empty(),
+    }))
 }
 
 fn in_brackets(counts: &ExpiryCounts) -> String {

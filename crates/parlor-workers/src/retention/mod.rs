@@ -8,11 +8,12 @@ mod policy;
 mod preview;
 mod sweep;
 
-pub use describe::{RetentionWait, describe_clock, describe_in_force, describe_notice};
+pub use describe::{RetentionWait, describe_in_force, describe_waits};
 pub use policy::RetentionPolicy;
 pub use preview::ExpiryCounts;
 
 use chrono::{DateTime, TimeDelta, Utc};
+use describe::{describe_jump, describe_notice};
 use parlor_model::retention::{Retention, RetentionScope, RetentionState};
 use parlor_model::{Clock, World};
 use parlor_ports::PortResult;
@@ -128,15 +129,13 @@ impl RetentionRole {
             }
         }
 
-        let what_waits = |state| describe_clock(state).map(|wait| wait.what);
-        match describe_clock(state) {
-            Some(wait) if Some(&wait.what) != what_waits(&self.logged).as_ref() => {
+        let jumped_to = |state: &RetentionState| Some(state.clock_in_doubt()?.jump?.to);
+        if jumped_to(state) != jumped_to(&self.logged) {
+            if let Some(wait) = describe_jump(&*self.store, state).await? {
                 tracing::warn!("{}: {}", wait.what, wait.remedy);
-            }
-            None if self.logged.clock_in_doubt().is_some() => {
+            } else {
                 tracing::warn!("deletion no longer waits for the clock");
             }
-            _ => {}
         }
 
         self.logged = state.clone();

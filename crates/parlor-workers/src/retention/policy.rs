@@ -34,10 +34,39 @@ impl RetentionPolicy {
         worlds: &[Arc<World>],
         now: DateTime<Utc>,
     ) -> PortResult<RetentionState> {
+        self.update(store, worlds, now, None).await
+    }
+
+    /// Like [`Self::record`], but the setting also reaches the store's other worlds, as far as it deletes nothing. That
+    /// is done only at a start, or two servers with different worlds and settings would keep undoing each other's.
+    pub async fn record_start(
+        &self,
+        store: &dyn Store,
+        worlds: &[Arc<World>],
+        now: DateTime<Utc>,
+    ) -> PortResult<RetentionState> {
+        self.update(store, worlds, now, self.setting).await
+    }
+
+    async fn update(
+        &self,
+        store: &dyn Store,
+        worlds: &[Arc<World>],
+        now: DateTime<Utc>,
+        for_other_worlds: Option<RetentionSetting>,
+    ) -> PortResult<RetentionState> {
         for _ in 0..TRIES_MAX {
             let (stored, revision) = store.retention_state().await?;
             let mut state = stored.clone();
             state.observe_clock(now);
+
+            for (scope, _) in stored.rules() {
+                if let (RetentionScope::World(name), Some(setting)) = (scope, for_other_worlds)
+                    && worlds.iter().all(|world| world.name != name)
+                {
+                    state.extend_setting_to(&name, setting);
+                }
+            }
 
             for (scope, request) in self.requests(&stored, worlds) {
                 let is_new = stored.rule(&scope).is_none() && request.retention != Retention::Keep;
@@ -87,9 +116,10 @@ impl RetentionPolicy {
         let setting = match (self.setting, rule) {
             (Some(own), _) => Some(own),
             (None, Some(rule)) if rule.overrides_file => return None,
-            (None, Some(_)) => state
-                .setting
-                .filter(|last| *last == RetentionSetting::World),
+            (None, Some(_)) => state.setting.filter(|last| match last {
+                RetentionSetting::World => true,
+                RetentionSetting::All(retention) => !retention.is_shorter_than(world.retention),
+            }),
             (None, None) => state.setting,
         };
 

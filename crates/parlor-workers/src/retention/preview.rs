@@ -50,6 +50,13 @@ impl ExpiryCounts {
         self.counts.is_empty()
     }
 
+    pub(super) fn merge(&mut self, other: Self) {
+        self.limit = self.limit.or(other.limit);
+        for (noun, count) in other.counts {
+            self.add(noun, count);
+        }
+    }
+
     pub(super) fn add(&mut self, noun: &'static str, more: u64) {
         match self.counts.iter_mut().find(|(known, _)| *known == noun) {
             Some((_, count)) => *count += more,
@@ -65,7 +72,7 @@ impl fmt::Display for ExpiryCounts {
             return f.write_str("nothing");
         }
         let kinds = self.counts.iter().map(|(noun, count)| {
-            let more = if self.limit == Some(*count) {
+            let more = if self.limit.is_some_and(|limit| *count >= limit) {
                 " or more"
             } else {
                 ""

@@ -7,26 +7,52 @@ use chrono::{DateTime, Utc};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::minute;
-use parlor_model::retention::{ClockRecord, RetentionState};
-use parlor_model::{Clock, SystemClock};
+use parlor_model::retention::{ClockRecord, RetentionScope, RetentionState};
+use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
-use parlor_workers::retention::{
-    ExpiryCounts, RetentionWait, describe_clock, describe_in_force, describe_notice,
-};
+use parlor_server::process::resolve;
+use parlor_store_sqlite::Location;
+use parlor_workers::retention::{ExpiryCounts, RetentionWait, describe_in_force, describe_waits};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct RetentionArgs {
     /// Apply the shorter retention that a server has announced, without waiting for a day
     #[arg(long)]
     confirm: bool,
+    /// Confirm only for this world
+    #[arg(long = "world", value_name = "NAME", requires = "confirm")]
+    worlds: Vec<Slug>,
+    /// Confirm only for people's talks
+    #[arg(long, requires = "confirm")]
+    talks: bool,
     /// Confirm that the clock is right, so that deletion resumes after a jump
     #[arg(long)]
     confirm_clock: bool,
 }
 
+impl RetentionArgs {
+    fn selects(&self, scope: &RetentionScope) -> bool {
+        let selects_all = self.worlds.is_empty() && !self.talks;
+        match scope {
+            RetentionScope::World(name) => selects_all || self.worlds.contains(name),
+            RetentionScope::Talks => selects_all || self.talks,
+        }
+    }
+}
+
 pub(crate) async fn run(config: &Config, args: RetentionArgs) -> anyhow::Result<ExitStatus> {
+    if let Some(Location::File(path)) =
+        resolve::sqlite(&config.settings)?.map(|sqlite| sqlite.location)
+    {
+        ensure!(
+            path.exists(),
+            "there is no database at '{}': check --data-dir",
+            path.display()
+        );
+    }
+
     let confirms = args.confirm || args.confirm_clock;
     let access = if confirms {
         StoreAccess::Write
@@ -59,12 +85,7 @@ pub(super) async fn status(
     }
     state.drop_lapsed_notices(now);
 
-    let mut waits = Vec::new();
-    for (scope, notice) in state.notices() {
-        waits.push(describe_notice(store, &scope, notice, now).await?);
-    }
-    waits.extend(describe_clock(&state));
-
+    let waits = describe_waits(store, &state, now).await?;
     let kept = describe_in_force(store, &state, |_| true).await?;
     Ok((format!("keeps {kept}"), waits))
 }
@@ -88,7 +109,7 @@ async fn confirm(
 
     let mut report = Vec::new();
     if args.confirm {
-        report.extend(confirm_notices(store, &mut state, now).await?);
+        report.extend(confirm_notices(store, &mut state, args, now).await?);
     }
     if args.confirm_clock && state.clock.is_some() {
         state.clock = Some(ClockRecord::trusting(now));
@@ -102,13 +123,17 @@ async fn confirm(
     report.iter().try_for_each(|line| say(line))
 }
 
-/// Puts all announced retentions into force, and returns a line about each.
+/// Puts the selected announcements into force, and returns a line about each.
 async fn confirm_notices(
     store: &dyn Store,
     state: &mut RetentionState,
+    args: &RetentionArgs,
     now: DateTime<Utc>,
 ) -> PortResult<Vec<String>> {
-    let notices: Vec<_> = state.notices().collect();
+    let notices: Vec<_> = state
+        .notices()
+        .filter(|(scope, _)| args.selects(scope))
+        .collect();
     if notices.is_empty() {
         let advice = "no shorter retention is announced: a server announces one when it starts with the new setting";
         return Ok(vec![advice.to_owned()]);

@@ -73,8 +73,11 @@ async fn kept_in_words(parts: &ServerParts) -> Option<String> {
 
     let kept = describe_in_force(store, &state, |name| worlds.contains(name));
     let mut kept = kept.await.ok()?;
-    if state.is_waiting() {
-        kept += "\n             deletion is waiting: `parlor retention` says why, and what will be deleted";
+    if state.notices().next().is_some() {
+        kept += "\n             a shorter retention is announced: `parlor retention` says what it will delete";
+    }
+    if state.clock_in_doubt().is_some() {
+        kept += "\n             the clock has jumped, or no server ran: `parlor retention` says when deletion resumes";
     }
     Some(kept)
 }
