@@ -1,7 +1,7 @@
 //! Backups: made while a server runs, put back elsewhere, and compared.
 
 use crate::orders;
-use parlor_blackbox::{Ended, Ledger, Scratch, Server, Setting, command, ended, until};
+use parlor_blackbox::{Ended, Scratch, Server, Setting, command, ended, until};
 use serde_json::json;
 use std::path::Path;
 
@@ -150,29 +150,51 @@ async fn what_is_no_backup_is_not_put_anywhere() {
     assert!(!database(&scratch).exists());
 }
 
-#[tokio::test]
-async fn nothing_is_restored_under_a_running_server() {
-    let scratch = Scratch::new(Setting::Embedded).await;
-    let server = scratch.up(&["--pace=0", "--quiet"]).await;
+async fn nothing_is_restored_under_a_running_server(setting: Setting) {
+    let scratch = Scratch::new(setting).await;
+    let mut server = scratch.up(&["--pace=0", "--quiet"]).await;
     let file = scratch.dir().join("one.backup");
     let file = file.to_str().unwrap();
     let _ = parlor(&scratch, &["backup", file]).await.well();
-    let refused = parlor(
-        &scratch,
-        &[
-            "restore",
-            file,
-            "--replace",
-            "--world",
-            &scratch.world.source,
-        ],
-    )
-    .await;
+
+    let restore = [
+        "restore",
+        file,
+        "--replace",
+        "--world",
+        &scratch.world.source,
+    ];
+    let refused = parlor(&scratch, &restore).await;
     assert_eq!(refused.code, Some(2));
-    assert!(refused.err.contains("stop it"), "{}", refused.err);
-    drop(server);
-    let ledger = Ledger::of_sqlite(&database(&scratch)).unwrap();
-    assert!(ledger.talks.is_empty());
+    assert!(refused.err.contains("stop it first"), "{}", refused.err);
+
+    // Another data directory has no lock to tell of the server.
+    let other = tempfile::tempdir().unwrap();
+    let store = scratch
+        .flags()
+        .into_iter()
+        .find(|flag| flag.contains("postgres"));
+    let store = store.unwrap_or_else(|| format!("sqlite:{}", database(&scratch).display()));
+    let mut from_elsewhere = command(other.path());
+    from_elsewhere
+        .args(restore)
+        .args(["--store", store.trim_start_matches("--store=")]);
+    let refused = ended(from_elsewhere).await;
+    assert!(refused.err.contains("stop it first"), "{}", refused.err);
+
+    server.kill();
+    let _ = parlor(&scratch, &restore).await.well();
+}
+
+#[tokio::test]
+async fn nothing_is_restored_under_a_running_server_on_sqlite() {
+    nothing_is_restored_under_a_running_server(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn nothing_is_restored_under_a_running_server_on_postgresql() {
+    nothing_is_restored_under_a_running_server(Setting::Shared).await;
 }
 
 fn database(scratch: &Scratch) -> std::path::PathBuf {

@@ -299,6 +299,24 @@ async fn reading_never_upgrades_a_store_and_an_upgrade_saves_a_copy() {
 }
 
 #[tokio::test]
+async fn the_doctor_does_not_describe_a_store_that_the_server_does_not_use() {
+    let (used, copy) = (unpacked("format-12"), unpacked("format-12"));
+    let up = "up --quiet --no-start --listen=127.0.0.1:0";
+    let mut server = Server::start("parlor up", stored::parlor(&used, up));
+    server.ready().await;
+
+    let doctor = format!("doctor --url {}", server.api().await.base);
+    let missing = tempfile::tempdir().unwrap();
+    for dir in [&copy, &missing] {
+        let report = ended(stored::parlor(dir, &doctor)).await;
+        assert_eq!(report.code, Some(1));
+        assert!(report.out.contains("doesn't use"), "{}", report.out);
+        assert!(!report.out.contains("retention"), "{}", report.out);
+    }
+    assert!(!missing.path().join("parlor.db").exists());
+}
+
+#[tokio::test]
 async fn the_doctor_finds_a_damaged_page_of_sqlite() {
     let dir = unpacked("format-11");
     let file = dir.path().join("parlor.db");

@@ -113,6 +113,19 @@ pub fn damage_in(file: &Path) -> Option<String> {
     }
 }
 
+/// Whether another connection has a Parlor database open. Returns `None` if the file can't be read.
+pub fn is_in_use(file: &Path) -> Option<bool> {
+    // In WAL mode, every connection holds a shared lock for as long as it is open.
+    let locked = open_existing(file).and_then(|connection| {
+        connection.busy_timeout(Duration::ZERO)?;
+        connection.execute_batch("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; ROLLBACK")
+    });
+    match locked {
+        Ok(()) => Some(false),
+        Err(error) => (error.sqlite_error_code()? == ErrorCode::DatabaseBusy).then_some(true),
+    }
+}
+
 /// Checks that a file is an intact Parlor database.
 ///
 /// # Errors
@@ -132,7 +145,7 @@ fn verdict_on(file: &Path) -> rusqlite::Result<Result<(), String>> {
     )?;
     Ok(match (verdict.as_str(), tables) {
         ("ok", 3) => Ok(()),
-        ("ok", _) => Err("it holds no conversations of Parlor's".to_owned()),
+        ("ok", _) => Err("it doesn't contain Parlor's tables".to_owned()),
         (verdict, _) => Err(verdict.to_owned()),
     })
 }

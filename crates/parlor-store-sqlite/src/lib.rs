@@ -51,7 +51,7 @@ mod transfer;
 mod travel;
 mod writer;
 
-pub use backup::{backup, check_file, checkpoint, damage_in, migrate_file};
+pub use backup::{backup, check_file, checkpoint, damage_in, is_in_use, migrate_file};
 pub use options::{LineRetention, Location, SqliteOptions};
 pub use store::SqliteStore;
 pub use transfer::{PostgresRows, import_dump, item_for_postgres, item_for_sqlite};

@@ -328,7 +328,7 @@ async fn record_retention(
     worlds: &[Arc<World>],
     clock: &dyn Clock,
 ) {
-    if let Err(error) = policy.record(store, worlds, clock.now()).await {
+    if let Err(error) = policy.record_start(store, worlds, clock.now()).await {
         tracing::warn!(%error, "the retention that this process asks for is not recorded yet");
     }
 }

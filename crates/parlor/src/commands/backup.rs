@@ -9,7 +9,7 @@ mod restore;
 mod transfer;
 
 use super::open_store;
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unwritable};
 use parlor_model::private;
@@ -100,7 +100,16 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     let _lock = if is_apart {
         None
     } else {
-        wiring::lock(&config.settings)?
+        // The lock's own advice to use another data directory would not make a restore safe.
+        wiring::lock(&config.settings).map_err(|error| match error.downcast() {
+            Ok(wiring::DataDirInUse(dir)) => {
+                anyhow!(
+                    "a server uses the data directory '{}': stop it first",
+                    dir.display()
+                )
+            }
+            Err(other) => other,
+        })?
     };
     if let Some(file) = file {
         let restored = restore::run(&config.settings, file, &args).await;

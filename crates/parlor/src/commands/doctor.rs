@@ -109,6 +109,13 @@ pub(crate) async fn run(
         return report(&findings, args.json);
     }
 
+    if gateway.ok
+        && let Some(finding) = disk::foreign_store(&config.settings, url)
+    {
+        findings.extend([finding, gateway]);
+        return report(&findings, args.json);
+    }
+
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = resolve::store(&config.settings, clock.clone()).await;
     let worlds = if named.is_empty() {

@@ -120,6 +120,9 @@ pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
         let said = String::from_utf8_lossy(&ended.stderr);
         // The rest is the full text of the failed statement.
         let reason = said.split("Command was:").next().unwrap_or_default();
+        let reason = reason
+            .strip_prefix(&format!("{program}:"))
+            .unwrap_or(reason);
         bail!("{program}: {}", reason.trim());
     }
     Ok(String::from_utf8_lossy(&ended.stdout).into_owned())

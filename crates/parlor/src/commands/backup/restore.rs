@@ -3,14 +3,19 @@
 
 use super::load::CheckedDump;
 use super::{RestoreArgs, ScratchFile, postgres, transfer, with_suffix};
-use anyhow::{Context, anyhow, bail};
+use crate::running_worlds::ROLES_MAX;
+use anyhow::{Context, anyhow, bail, ensure};
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock, private};
+use parlor_ports::presence::{BEAT_EVERY, Presence};
 use parlor_ports::store::Upkeep;
 use parlor_server::config::{Settings, redact};
 use parlor_server::data_dir;
 use parlor_server::process::resolve;
-use parlor_store_sqlite::{Location, PostgresRows, check_file, checkpoint, migrate_file};
+use parlor_store_sqlite::{
+    Location, PostgresRows, check_file, checkpoint, is_in_use, migrate_file,
+};
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -53,6 +58,11 @@ fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<(
             path.display()
         );
     }
+    ensure!(
+        is_in_use(path) != Some(true),
+        "a server or another program has '{}' open: stop it first",
+        path.display()
+    );
     if let Some(dir) = path.parent() {
         private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
     }
@@ -122,6 +132,13 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     let existing = store.own_objects().await.context(
         "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
     )?;
+    if args.replace {
+        ensure!(
+            !has_running_server(&store).await,
+            "a server is running on {}: stop it first, and any others that use this store",
+            redact(&settings.store)
+        );
+    }
     let save_existing = async || {
         if args.replace && !args.discard && !existing.is_empty() {
             save_postgres(settings).await.context(CANT_SAVE)?;
@@ -150,6 +167,21 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     }
     store.close().await;
     Ok(())
+}
+
+/// Watches for a new heartbeat. That doesn't depend on the machines' clocks, and a server that was killed sends none.
+async fn has_running_server(store: &impl Presence) -> bool {
+    let heartbeats = async || -> BTreeSet<_> {
+        let roles = store.roles(ROLES_MAX).await.unwrap_or_default();
+        roles.iter().filter_map(|role| role.seen_at).collect()
+    };
+
+    let earlier = heartbeats().await;
+    if earlier.is_empty() {
+        return false;
+    }
+    tokio::time::sleep(BEAT_EVERY * 2).await;
+    !heartbeats().await.is_subset(&earlier)
 }
 
 fn holds_a_store(settings: &Settings) -> anyhow::Error {

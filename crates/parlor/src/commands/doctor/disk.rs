@@ -3,7 +3,7 @@
 use super::Finding;
 use parlor_server::config::Settings;
 use parlor_server::process::resolve;
-use parlor_store_sqlite::{Location, damage_in};
+use parlor_store_sqlite::{Location, damage_in, is_in_use};
 use rustix::fs::{Access, access, statvfs};
 use std::path::PathBuf;
 
@@ -20,6 +20,22 @@ fn database(settings: &Settings) -> Option<PathBuf> {
 /// Whether everything would run in one process with one database file, and that file doesn't exist yet.
 pub(super) fn is_new(settings: &Settings) -> bool {
     settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
+}
+
+/// Given that a server answers at `url`, reports a database file that it can't be using.
+pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
+    let database = database(settings)?;
+    let is_unused = !database.exists() || is_in_use(&database) == Some(false);
+    is_unused.then(|| {
+        Finding::bad(
+            "store",
+            format!(
+                "the server at {url} doesn't use {}, so its store is not examined",
+                database.display()
+            ),
+            "run this on the server's machine, with the server's --data-dir or --store",
+        )
+    })
 }
 
 /// Reads the whole database file, and reports damage. `None` if there is no file.
