@@ -12,8 +12,8 @@ use parlor_ports::{PortError, PortResult};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
-type JsonRow = Map<String, Value>;
-type ItemRows = BTreeMap<String, Vec<JsonRow>>;
+type ArchivedRow = Map<String, Value>;
+type ItemRows = BTreeMap<String, Vec<ArchivedRow>>;
 
 /// How a value differs between the stores.
 #[derive(Clone, Copy)]
@@ -241,7 +241,7 @@ fn convert(
 /// Makes new rows of the fields that `field` returns for each pair of columns.
 fn converted(
     archived: &ItemRows,
-    field: impl Fn(ColumnPair, &JsonRow) -> Option<(&'static str, Value)>,
+    field: impl Fn(ColumnPair, &ArchivedRow) -> Option<(&'static str, Value)>,
 ) -> Option<ItemRows> {
     let mut tables = ItemRows::new();
     for (table, rows) in archived {
@@ -258,7 +258,7 @@ fn converted(
     Some(tables)
 }
 
-fn own_row(rows: &ItemRows, kind: HistoryKind) -> Option<&JsonRow> {
+fn own_row(rows: &ItemRows, kind: HistoryKind) -> Option<&ArchivedRow> {
     rows.get(kind.as_str())?.first()
 }
 
