@@ -1,19 +1,17 @@
 //! Turns URLs into adapters: the one place that names them.
 
+mod servers;
+
 use crate::config::{Settings, redact};
 use anyhow::bail;
-use parlor_bus::amqp::AmqpBus;
 use parlor_bus::embedded::EmbeddedBus;
-#[cfg(feature = "kafka")]
-use parlor_bus::kafka::KafkaBus;
-use parlor_cache::{MemoryCache, RedisCache};
-use parlor_model::{Clock, container};
+use parlor_cache::MemoryCache;
+use parlor_model::Clock;
 use parlor_ports::PortError;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
-use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use parlor_store_sqlite::{LineRetention, Location, SqliteOptions, SqliteStore};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -46,23 +44,7 @@ pub(crate) async fn store_of_server(
         let store = SqliteStore::open(options, clock).await?;
         return Ok(Arc::new(store.with_faults(faults)));
     }
-    let options = PostgresOptions {
-        connections_max: settings.tuning.store_connections,
-        ..PostgresOptions::default()
-    };
-    let store = PostgresStore::connect(&settings.store, options, clock);
-    let store = store
-        .await
-        .map_err(|error| with_advice(error, &settings.store))?;
-    Ok(Arc::new(store.with_faults(faults)))
-}
-
-/// Adds to the error of a failed connection how a container reaches its host.
-fn with_advice(error: PortError, url: &str) -> PortError {
-    match container::connection_advice(url) {
-        Some(advice) if error.is_retryable() => PortError::retryable(&error.to_string(), advice),
-        _ => error,
-    }
+    servers::postgres(settings, clock, faults).await
 }
 
 /// Retries connecting for at most `time` while a server is not up yet.
@@ -130,18 +112,9 @@ pub async fn bus(
 pub async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
     match url {
         url if url.starts_with("amqp://") || url.starts_with("amqps://") => {
-            let bus = AmqpBus::connect(url, clock).await;
-            Ok(Arc::new(bus.map_err(|error| with_advice(error, url))?))
+            servers::rabbitmq(url, clock).await
         }
-        #[cfg(not(feature = "kafka"))]
-        url if url.starts_with("kafka://") => bail!(
-            "this program was built without Kafka: turn on the feature 'kafka' of parlor-server"
-        ),
-        #[cfg(feature = "kafka")]
-        url if url.starts_with("kafka://") => {
-            let bus = KafkaBus::connect(url, clock).await;
-            Ok(Arc::new(bus.map_err(|error| with_advice(error, url))?))
-        }
+        url if url.starts_with("kafka://") => servers::kafka(url, clock).await,
         other => bail!(
             "bus '{}' is not known: use embedded, amqp://user@host or kafka://host:9092",
             redact(other)
@@ -156,9 +129,7 @@ pub async fn broker(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn 
 pub fn cache(settings: &Settings) -> anyhow::Result<Arc<dyn Cache>> {
     match settings.cache.as_str() {
         "memory" => Ok(Arc::new(MemoryCache::default())),
-        url if url.starts_with("redis://") || url.starts_with("rediss://") => {
-            Ok(Arc::new(RedisCache::new(url)?))
-        }
+        url if url.starts_with("redis://") || url.starts_with("rediss://") => servers::redis(url),
         other => bail!(
             "cache '{}' is not known: use memory, redis://host:6379 or rediss://host:6379",
             redact(other)
