@@ -62,6 +62,9 @@ pub struct RoomState {
     pub branched_from: Vec<ConversationId>,
     #[serde(skip_serializing_if = "TalkOptions::is_default")]
     pub options: TalkOptions,
+    /// The members who had a seat when the author's note was last changed. Empty for the note that a talk began with.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub note_audience: Vec<SeatNumber>,
     /// The lines up to this order were said while it was a chat. They are in no prompt while anybody else listens.
     pub confided_through: u32,
     /// The answer that the chat still owed when it became a room. It is confided too, whatever its order.

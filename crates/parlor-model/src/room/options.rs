@@ -1,6 +1,6 @@
 //! How a room follows its owner's choices.
 
-use super::{Room, RoomMember};
+use super::{CHARACTER_SEAT, Privacy, Room, RoomMember, SeatNumber};
 use crate::talk_options::{TalkChange, TalkOptions};
 use uuid::Uuid;
 
@@ -15,6 +15,31 @@ impl Room {
         options
     }
 
+    /// The author's note, if a prompt for these listeners may have it, and how private that makes the answer.
+    pub fn note_for(&self, listeners: &[SeatNumber]) -> Option<(&str, Privacy)> {
+        let state = &self.state;
+        let note = Some(state.options.note.as_str()).filter(|note| !note.is_empty())?;
+        if state.options.shares_story {
+            return Some((note, Privacy::Open));
+        }
+
+        // The note is meant for the characters, except that a chat's note is as private as the chat's lines.
+        let is_from_chat = state.confided_through > 0 && state.note_audience.is_empty();
+        let may_hear = |member: &RoomMember| {
+            let is_meant = match member.account {
+                Some(account) => account == self.owner,
+                None => !is_from_chat || member.seat == CHARACTER_SEAT,
+            };
+            is_meant
+                || state.note_audience.contains(&member.seat)
+                || state.story_told_to.contains(&member.seat)
+        };
+        let all_may_hear = listeners
+            .iter()
+            .all(|seat| self.member(*seat).is_some_and(may_hear));
+        all_may_hear.then_some((note, Privacy::Whispered))
+    }
+
     /// Makes a change that the owner has asked for.
     pub fn apply(&mut self, change: &TalkChange) {
         let title = change.title.as_ref();
@@ -24,6 +49,14 @@ impl Room {
             self.state.missed_title = former.map(|member| member.seat).collect();
             self.state.titled_by = self.person(self.owner).map(|owner| owner.seat);
             self.state.title.clone_from(title);
+        }
+
+        if change
+            .note
+            .as_ref()
+            .is_some_and(|note| *note != self.state.options.note)
+        {
+            self.state.note_audience = self.seated().map(|member| member.seat).collect();
         }
         self.state.options.apply(change);
     }

@@ -32,7 +32,7 @@
   }
 </script>
 
-<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note.'} {onclose}>
+<Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
   <form onsubmit={save}>
     <div>
       <label class="label" for="talk-about">What is it about?</label>

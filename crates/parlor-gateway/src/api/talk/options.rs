@@ -96,7 +96,7 @@ pub(crate) struct TalkWish {
     #[schema(max_length = 2000)]
     pub(crate) note: Option<String>,
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
-    /// been shared stays so.
+    /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
 }
 
@@ -133,7 +133,7 @@ pub(crate) struct TalkOptionsShape {
     /// It began without what the characters know from other talks.
     blank: bool,
     /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
-    /// owner of a room that began as one.
+    /// owner of a room that began as one or has an author's note.
     #[serde(skip_serializing_if = "Option::is_none")]
     share_story: Option<bool>,
 }
@@ -153,13 +153,14 @@ impl TalkOptionsShape {
     pub(crate) fn of_room(room: &Room, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = room.owner == account;
         let was_chat = room.state.confided_through > 0;
+        let has_story = was_chat || !room.state.options.note.is_empty();
         let is_told = |seat| room.state.story_told_to.contains(&seat);
         let has_heard = is_owner || !was_chat || room.seat_of(account).is_some_and(is_told);
         let greeting = world
             .filter(|_| has_heard)
             .and_then(|world| room.greeting(world));
         Self {
-            share_story: (is_owner && was_chat).then_some(room.state.options.shares_story),
+            share_story: (is_owner && has_story).then_some(room.state.options.shares_story),
             ..Self::new(room.options_for(account), greeting.map(|(_, words)| words))
         }
     }

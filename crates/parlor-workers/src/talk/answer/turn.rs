@@ -63,7 +63,9 @@ impl TurnContext<'_> {
         chat.task = self.turn.task.clone();
         chat.in_session = true;
         chat.greeting = (!state.joined_in).then_some(state.options.greeting);
-        chat.authors_note = state.options.note.clone();
+        if let Some((note, _)) = self.room.note_for(&self.audience) {
+            note.clone_into(&mut chat.authors_note);
+        }
         for (place, line) in (greetings..).zip(lines) {
             let is_own = line.seat == self.turn.speaker;
             if line.fallback && is_own {

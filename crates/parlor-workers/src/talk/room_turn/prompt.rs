@@ -63,14 +63,14 @@ impl TurnWriter<'_> {
             last,
             answer: turn.rewrites.unwrap_or(turn.id),
         };
-        let history = witnessed.history(store, &context).await?;
+        let history = witnessed.history(store, &runtime, &context).await?;
         let of_lines = history
             .lines
             .iter()
             .map(|line| context.hearers().privacy(line))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
-        let privacy = of_lines.max(prepared.privacy()).unwrap_or(Privacy::Open);
+        let privacy = privacy.unwrap_or(Privacy::Open);
         let is_out_of_place =
             turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));
         Ok((!is_out_of_place).then_some((prepared, privacy)))
