@@ -97,3 +97,49 @@ async fn changes_to_single_entries_outlast_a_kill_and_stay_with_their_owner() {
         );
     }
 }
+
+#[tokio::test]
+async fn a_name_that_was_recalled_elsewhere_leaves_the_prompts_with_its_entry_or_its_talk() {
+    let mut chat = ModelChat::plain(Setting::Embedded).await;
+    chat.provider.reply_with(|asked| {
+        let knows = asked.body.to_string().contains("Ottilie");
+        if knows {
+            "Greet Ottilie for me."
+        } else {
+            "I see."
+        }
+        .to_owned()
+    });
+
+    let mut people = Vec::new();
+    for name in ["forgets", "deletes"] {
+        let who = Signed::up(&chat.api, name).await;
+        let first = chat.talk(&who).await;
+        first.say("My sister is Ottilie.").await;
+        let second = chat.talk(&who).await;
+        let answer = second.say("Who is my sister?").await;
+        assert!(text(&answer["answer"]["content"]).contains("Ottilie"));
+
+        let path = match name {
+            "forgets" => path_of(&read(&chat, &who).await, "Ottilie"),
+            _ => format!("/me/sessions/{}", first.id),
+        };
+        let deleted = chat.ask(&who.token, Method::DELETE, &path, Value::Null);
+        deleted.await.expect(204);
+        let second = second.id;
+        people.push((who, second));
+    }
+    chat.crash_and_restart().await;
+
+    for (who, second) in people {
+        let prompt = chat.talk(&who).await.prompt_for("Who is my sister?").await;
+        assert!(!prompt.contains("Ottilie"), "{prompt}");
+
+        let path = format!("/me/sessions/{second}/messages");
+        let line = json!({ "content": "Go on." });
+        let said = chat.ask(&who.token, Method::POST, &path, line).await;
+        assert_eq!(said.expect(200)["answer"]["content"], "I see.");
+        let shown = who.get(&chat.api, &path).await.expect(200);
+        assert!(shown.to_string().contains("Greet Ottilie"), "{shown}");
+    }
+}

@@ -16,6 +16,12 @@ impl LineKey {
         Self(Uuid::from_u128(id.0.as_u128() ^ time))
     }
 
+    /// Stands for a line only for as long as it has its present text.
+    pub fn of_wording(line: &RoomLine) -> Self {
+        let key = Self::of(line.id, line.at);
+        Self(Uuid::new_v5(&key.0, line.text.as_bytes()))
+    }
+
     /// The id with which a line of that time has this key.
     pub fn id_at(self, at: DateTime<Utc>) -> MessageId {
         MessageId(Self::of(MessageId(self.0), at).0)

@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::prompt::MemorySource;
+use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use uuid::Uuid;
 
@@ -17,7 +18,7 @@ pub const RECALLS_KEPT: u32 = 100;
 pub struct NotebookMark {
     /// That of the line, or a new one for what the person added.
     pub key: LineKey,
-    /// Where the line was said; `None` for what the person added.
+    /// Where the line was said; `None` for what the person added, and for a withheld answer.
     pub talk: Option<ConversationId>,
     pub at: DateTime<Utc>,
     /// The person's own words.
@@ -28,6 +29,23 @@ pub struct NotebookMark {
 }
 
 impl NotebookMark {
+    /// Keeps an answer out of prompts, because it drew on a line that was taken back. A new version of the answer is not
+    /// affected. The notebook doesn't show such a mark.
+    pub fn withholding(answer: &RoomLine) -> Self {
+        Self {
+            key: LineKey::of_wording(answer),
+            talk: None,
+            at: answer.at,
+            text: None,
+            hides_line: true,
+            is_pinned: false,
+        }
+    }
+
+    pub fn is_withholding(&self) -> bool {
+        self.hides_line && self.talk.is_none() && self.text.is_none()
+    }
+
     /// What the person wrote, if they did.
     pub fn as_entry(&self) -> Option<NotebookEntry> {
         Some(NotebookEntry {

@@ -2,6 +2,7 @@
 
 use crate::{StoredTalk, TalkError, TalkForm, TalkRef, TalkResult, Talks};
 use parlor_model::AccountId;
+use parlor_model::past_talks::TakenBackLine;
 use parlor_model::room::{Room, TalkChange};
 use parlor_ports::chat::Visitor;
 use parlor_ports::memories::Acquaintance;
@@ -64,6 +65,13 @@ impl Talks {
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
     pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
+        if let Some(rooms) = &self.rooms
+            && let Some(found) = self.load(talk).await?
+            && found.room.owner == account
+        {
+            rooms.withhold_answers_to_talk(&found.room).await?;
+        }
+
         if self.form_of(talk).await? == TalkForm::Room {
             return Ok(self.rooms()?.delete(account, talk.id).await?);
         }
@@ -81,6 +89,20 @@ impl Talks {
             chats.delete_all(account).await?;
         }
         Ok(self.store.delete_account(AccountId(account)).await?)
+    }
+
+    /// Keeps the answers that drew on these entries of a notebook out of prompts. Call it before they are changed.
+    pub async fn withhold_answers(
+        &self,
+        of: &Acquaintance,
+        entries: Vec<TakenBackLine>,
+    ) -> TalkResult<()> {
+        match &self.rooms {
+            Some(rooms) if !entries.is_empty() => {
+                Ok(rooms.withhold_answers_to_entries(of, entries).await?)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.

@@ -8,6 +8,7 @@
 //! ```
 
 mod cue;
+mod echoes;
 mod index;
 mod later_lines;
 mod passages;
@@ -21,6 +22,7 @@ mod vector;
 mod wording;
 
 pub use self::cue::RecallCue;
+pub use self::echoes::{EchoSearch, TakenBack, TakenBackLine};
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};

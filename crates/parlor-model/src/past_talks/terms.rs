@@ -11,7 +11,7 @@ use std::hash::BuildHasher;
 /// Stems that share this many leading letters have the same root.
 const ROOT_CHARS: usize = 4;
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Term {
     pub(super) root: u64,
     /// Tells the stems of one root apart.

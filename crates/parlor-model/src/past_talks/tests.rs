@@ -267,3 +267,85 @@ proptest::proptest! {
         proptest::prop_assert!(passages(&text).all(|passage| passage.len() <= 600));
     }
 }
+
+/// The answers that are withheld when the line with this text, or else the first chat, is taken back.
+fn echoes(index: &LineIndex, text: Option<&str>, replacement: &str) -> Vec<String> {
+    let source = index
+        .lines_of(talk(1))
+        .find(|one| Some(&*one.line.text) == text);
+    let taken_back = source.map_or(TakenBack::Talk(talk(1)), |one| {
+        TakenBack::Lines(vec![TakenBackLine::of(&one.line, replacement)])
+    });
+    let search = EchoSearch {
+        indexes: &[index],
+        taken_back: &taken_back,
+        names: &["Tony".into()],
+        is_gone: &|_| false,
+    };
+    search
+        .answers()
+        .iter()
+        .map(|line| line.text.clone())
+        .collect()
+}
+
+#[test]
+fn an_answer_drew_on_a_line_if_it_replies_to_it_or_repeats_a_word_that_it_introduced() {
+    let secret = "Tony, the doctor says I have lymphoma.";
+    let index = index_of(&[
+        (1, User, "Hi."),
+        (1, Ai, "Have you seen a doctor?"),
+        (1, User, secret),
+        (1, Ai, "I am so sorry."),
+        (1, User, "Tell me a joke."),
+        (1, Ai, "Tony and a doctor walk into a bar."),
+        (2, User, "Hello."),
+        (2, Ai, "How is the lymphoma?"),
+        (2, User, "What is a lymphoma?"),
+        (2, Ai, "A lymphoma is a kind of cancer."),
+    ]);
+    let found = echoes(&index, Some(secret), "");
+    assert_eq!(found, ["I am so sorry.", "How is the lymphoma?"]);
+
+    let edited = echoes(&index, Some(secret), "Tony, the doctor says I have a cold.");
+    assert_eq!(edited, ["I am so sorry.", "How is the lymphoma?"]);
+    let extended = format!("{secret} What now?");
+    assert!(echoes(&index, Some(secret), &extended).is_empty());
+}
+
+#[test]
+fn deleting_a_long_talk_withholds_its_names_and_facts_but_not_every_word_of_it() {
+    let index = index_of(&[
+        (
+            1,
+            User,
+            "We walked along the river past meadows, orchards, barns and fences until sunset.",
+        ),
+        (
+            1,
+            User,
+            "Later we cooked dinner with garlic, onions, peppers and rice for my sister Ottilie.",
+        ),
+        (1, User, "I have diabetes."),
+        (2, User, "Hello."),
+        (2, Ai, "The dragon lands by the river."),
+        (2, Ai, "Give my regards to Ottilie."),
+        (2, Ai, "Mind your diabetes."),
+    ]);
+    let found = echoes(&index, None, "");
+    assert_eq!(
+        found,
+        ["Give my regards to Ottilie.", "Mind your diabetes."]
+    );
+}
+
+#[test]
+fn an_echo_is_found_in_a_script_without_spaces() {
+    let index = index_of(&[
+        (1, User, "我住在哈尔滨。"),
+        (2, User, "你好。"),
+        (2, Ai, "我很好。"),
+        (2, Ai, "哈尔滨冷吗？"),
+    ]);
+    assert_eq!(echoes(&index, None, ""), ["哈尔滨冷吗？"]);
+}

@@ -1,6 +1,6 @@
 //! What people have made of what is remembered, and what was recalled for answers.
 
-use super::summaries::VOID_OF_ACQUAINTANCE;
+use super::summaries::{VOID_OF_ACQUAINTANCE, VOID_OF_ANSWERS};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::each;
@@ -71,7 +71,20 @@ impl Notebooks for dyn Database {
             each(keep.iter().map(|mark| mark.is_pinned))
         );
         let mut queries = vec![remove_marks.erasing(), keep_marks.erasing()];
-        if keep.iter().any(|mark| mark.hides_line) {
+        let withheld = keep.iter().filter(|mark| mark.is_withholding());
+        if let Some(earliest) = withheld.map(|mark| mark.at).min() {
+            queries.push(query!(
+                VOID_OF_ANSWERS,
+                of.owner,
+                earliest,
+                of.world,
+                of.character
+            ));
+        }
+        if keep
+            .iter()
+            .any(|mark| mark.hides_line && !mark.is_withholding())
+        {
             queries.push(query!(
                 VOID_OF_ACQUAINTANCE,
                 of.owner,

@@ -19,6 +19,7 @@ const ROOM_CHARACTERS: &str = "r.world, c.member -> 'character' ->> 'slug'
 
 statements! {
     pub(super) VOID_OF_ACQUAINTANCE = VOID, "(VALUES ($1, $2, $3))";
+    pub(super) VOID_OF_ANSWERS = VOID_IF_COVERED, "(VALUES ($1, $3, $4))";
     pub(super) VOID_OF_CHATS = VOID, "(SELECT owner, world, character FROM sessions WHERE id = ANY ($1) AND lines > 0)";
     pub(super) VOID_OF_CHAT_LINE = VOID_IF_COVERED, "(SELECT owner, world, character FROM sessions WHERE id = $1)";
     /// Those that the characters of the room $1 have of the person $3.

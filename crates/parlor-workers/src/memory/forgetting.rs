@@ -16,6 +16,8 @@ pub(crate) struct Forgetting {
     /// For each person, everything until then.
     until: HashMap<Uuid, DateTime<Utc>>,
     hidden: HashSet<(Uuid, LineKey)>,
+    /// The wordings of the answers that drew on a line that was taken back, by their time in microseconds.
+    withheld: HashMap<i64, Vec<LineKey>>,
     /// The people's marks that are not forgotten themselves, oldest first.
     marks: Vec<(Uuid, NotebookMark)>,
 }
@@ -35,6 +37,13 @@ impl Forgetting {
             store.forgotten_until(world, character, &people),
             store.notebook_marks(world, character, &people),
         )?;
+
+        let mut withheld: HashMap<_, Vec<_>> = HashMap::new();
+        for (_, mark) in marks.extract_if(.., |(_, mark)| mark.is_withholding()) {
+            let at = mark.at.timestamp_micros();
+            withheld.entry(at).or_default().push(mark.key);
+        }
+
         let until: HashMap<_, _> = until.into_iter().collect();
         marks.retain(|(person, mark)| until.get(person).is_none_or(|until| mark.at > *until));
         let hiding = marks.iter().filter(|(_, mark)| mark.hides_line);
@@ -42,6 +51,7 @@ impl Forgetting {
         Ok(Self {
             until,
             hidden,
+            withheld,
             marks,
         })
     }
@@ -51,7 +61,18 @@ impl Forgetting {
         self.covers_origin(line, LineOrigin::of(line))
     }
 
-    /// The same for the line that it goes back to.
+    /// True for a single line that is in no prompt, not even in its own talk: it was removed from the notebook, or it is a
+    /// withheld answer.
+    pub(crate) fn hides(&self, line: &RoomLine) -> bool {
+        let key = LineKey::of(line.id, line.at);
+        let is_removed = line
+            .account
+            .is_some_and(|person| self.hidden.contains(&(person, key)));
+        let withheld = self.withheld.get(&line.at.timestamp_micros());
+        is_removed || withheld.is_some_and(|keys| keys.contains(&LineKey::of_wording(line)))
+    }
+
+    /// Like [`Self::covers`], for the line that this one goes back to.
     pub(super) fn covers_origin(&self, line: &RoomLine, origin: LineOrigin) -> bool {
         line.account.is_some_and(|person| {
             origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))

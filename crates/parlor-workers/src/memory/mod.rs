@@ -17,10 +17,12 @@ mod reach;
 mod search;
 mod summary;
 mod trace;
+mod withholding;
 mod written;
 
 pub(crate) use self::forgetting::Forgetting;
 pub(crate) use self::trace::AnswerTrace;
+pub(crate) use self::withholding::{withhold, withhold_for_line, withhold_for_members};
 
 use self::choice::{LinesInSight, MemoryChoice};
 use self::meaning::CueEmbedder;

@@ -211,6 +211,7 @@ impl RecallScope for MemoryReach<'_> {
         is_known
             && search.character_since.is_none_or(|since| since <= line.at)
             && !forgetting.covers(line)
+            && !forgetting.hides(line)
             && !found.indexed.origin.is_some_and(is_forgotten)
     }
 }

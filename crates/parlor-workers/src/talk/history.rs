@@ -3,7 +3,8 @@
 //! Chats and rooms read a [`HistorySpan`] from their tables; all that is decided about it is decided here.
 
 use crate::memory::Forgetting;
-use crate::turn::{TalkHistory, TurnContext};
+use crate::step::WorldRuntime;
+use crate::turn::{TalkHistory, TurnContext, needs_memories};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::room::RoomLine;
 use parlor_model::{LineCare, MessageId, World};
@@ -62,6 +63,7 @@ impl WitnessedLines {
     pub(crate) async fn history(
         self,
         store: &dyn Store,
+        runtime: &WorldRuntime,
         context: &TurnContext<'_>,
     ) -> PortResult<TalkHistory> {
         let after = self.start();
@@ -83,13 +85,26 @@ impl WitnessedLines {
                 // A script reads no marks, and would allude to what a listener can't know.
                 && (span.has_model || !hearers.is_missed_by_a_person(line))
         });
-        // A talk that a person continues still has their own latest lines.
+
+        // Most of a script's answers quote nothing, so they are spared reading the asker's notebook.
         let asker = context.account_at(context.turn.asker);
-        let people = lines.iter().filter_map(|line| line.account);
-        let people = people.filter(|person| Some(*person) != asker).collect();
-        let forgetting =
-            Forgetting::load(store, &context.room.world, &context.me.slug, people).await?;
-        lines.retain(|line| !forgetting.covers(line));
+        let reads_the_past = span.has_model
+            || last
+                .as_ref()
+                .is_some_and(|line| needs_memories(runtime, &context.me, &line.text));
+        let people = context
+            .room
+            .members
+            .iter()
+            .filter_map(|member| member.account);
+        let people = people.filter(|person| reads_the_past || Some(*person) != asker);
+        let world = &context.room.world;
+        let forgetting = Forgetting::load(store, world, &context.me.slug, people.collect()).await?;
+
+        // A person who has had everything forgotten still has their own lines in a talk that they continue.
+        lines.retain(|line| {
+            !forgetting.hides(line) && (line.account == asker || !forgetting.covers(line))
+        });
         lines.extend(last);
         Ok(TalkHistory {
             lines,

@@ -283,7 +283,9 @@ async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), P
         .store
         .notebook_marks(&of.world, &of.character, &[of.owner])
         .await?;
-    let keys: Vec<_> = marks.iter().map(|(_, mark)| mark.key).collect();
+    // Withheld answers stay out of the talks that the person continues.
+    let own = marks.iter().filter(|(_, mark)| !mark.is_withholding());
+    let keys: Vec<_> = own.map(|(_, mark)| mark.key).collect();
     if !keys.is_empty() {
         app.store.change_notebook(of, &[], &keys).await?;
     }

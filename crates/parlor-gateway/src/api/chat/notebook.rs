@@ -4,6 +4,7 @@ use crate::problem::Problem;
 use crate::state::AppState;
 use chrono::{DateTime, Utc};
 use parlor_model::LineKey;
+use parlor_model::past_talks::TakenBackLine;
 use parlor_model::prompt::MemorySource;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
@@ -125,6 +126,7 @@ fn entry_text(text: &str) -> Result<String, Problem> {
 pub(super) struct NotebookChange {
     keep: Vec<NotebookMark>,
     remove: Vec<LineKey>,
+    taken_back: Vec<TakenBackLine>,
 }
 
 impl NotebookChange {
@@ -169,6 +171,10 @@ impl NotebookChange {
         if correction.is_none() && is_pinned == entry.is_pinned {
             return Ok(());
         }
+        if let Some(correction) = &correction {
+            self.take_back(entry, correction);
+        }
+
         let written = (entry.source == MemorySource::Notebook).then(|| entry.text.clone());
         let text = correction.or(written);
         self.keep.retain(|mark| mark.key != entry.key);
@@ -186,7 +192,17 @@ impl NotebookChange {
         Ok(())
     }
 
+    fn take_back(&mut self, entry: &NotebookEntry, replacement: &str) {
+        self.taken_back.push(TakenBackLine {
+            key: entry.key,
+            at: entry.at,
+            text: entry.text.clone(),
+            replacement: replacement.to_owned(),
+        });
+    }
+
     pub(super) fn delete(&mut self, entry: &NotebookEntry) {
+        self.take_back(entry, "");
         match entry.talk {
             Some(_) => self.keep.push(hiding(entry)),
             None => self.remove.push(entry.key),
@@ -208,7 +224,7 @@ impl NotebookChange {
         let others = marks
             .iter()
             .map(|(_, mark)| mark)
-            .filter(|mark| !is_changed(&mark.key));
+            .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key));
         let after: Vec<_> = others.chain(&self.keep).collect();
         let bytes: usize = after
             .iter()
@@ -222,6 +238,9 @@ impl NotebookChange {
             );
             return Err(Problem::conflict("notebook_full", detail));
         }
+
+        app.talks.withhold_answers(of, self.taken_back).await?;
+
         // An export lists the memories that have a row.
         let memory = app.store.memory(of).await?;
         if memory.revision == 0 {

@@ -20,7 +20,8 @@ struct Table<'a> {
     seats: Vec<Seat<'a>>,
     branches: Vec<ConversationId>,
     aloud: BTreeSet<String>,
-    deleted: BTreeSet<String>,
+    /// The markers that were taken back, each with the number of lines that the room had then.
+    deleted: Vec<(String, u32)>,
 }
 
 fn assert_may_hear(name: &str, text: &str) {
@@ -29,6 +30,13 @@ fn assert_may_hear(name: &str, text: &str) {
             marker.ends_with("all") || marker.ends_with(name),
             "{name} got {marker}: {text}"
         );
+    }
+}
+
+fn with_note(note: &str) -> TalkChange {
+    TalkChange {
+        note: Some(note.to_owned()),
+        ..TalkChange::default()
     }
 }
 
@@ -47,13 +55,15 @@ impl<'a> Table<'a> {
             house.rooms.make_of_chat(&ann(), id, None).await.unwrap();
             seat = house.sit(ann(), id).await;
         }
+        let note = RoomCommand::Change(with_note("Ann owes money to zqlenderann."));
+        house.rooms.command(ann().account, id, note).await.unwrap();
         Self {
             house,
             id,
             seats: vec![seat],
             branches: Vec::new(),
             aloud: BTreeSet::new(),
-            deleted: BTreeSet::new(),
+            deleted: Vec::new(),
         }
     }
 
@@ -133,9 +143,16 @@ impl<'a> Table<'a> {
                 seat.command(TalkCommand::Edit(line.id, edit))
                     .await
                     .unwrap();
+                let room = self.house.server.store.room(self.id).await.unwrap();
+                let lines = room.unwrap().state.lines;
                 for marker in markers(&line.text) {
-                    self.delete_echoes(marker).await;
+                    self.aloud.remove(&marker);
+                    self.deleted.push((marker, lines));
                 }
+            }
+            (15, _) if self.seats.len() > 1 => {
+                let note = with_note(&format!("It rains zqnote{number}all."));
+                self.order(0, RoomCommand::Change(note)).await;
             }
             (14, _) if number > 20 => {
                 let (ines, name) = character("Ines Okafor");
@@ -143,30 +160,6 @@ impl<'a> Table<'a> {
             }
             _ => self.invite().await,
         }
-    }
-
-    /// Answers that were given are lines of their own, so they are deleted one by one.
-    async fn delete_echoes(&mut self, marker: String) {
-        loop {
-            let lines = self.house.lines(self.id).await;
-            let Some(echo) = lines.iter().find(|line| markers_of(line).contains(&marker)) else {
-                break;
-            };
-            let mut is_deleted = false;
-            for seat in &self.seats {
-                is_deleted |= seat
-                    .command(TalkCommand::Edit(echo.id, LineEdit::Delete))
-                    .await
-                    .is_ok();
-            }
-            if !is_deleted {
-                // Whoever asked for it has missed it, and it is not the other's to delete.
-                self.aloud.remove(&marker);
-                return;
-            }
-        }
-        self.aloud.remove(&marker);
-        self.deleted.insert(marker);
     }
 
     async fn settle(&mut self) {
@@ -194,14 +187,22 @@ impl<'a> Table<'a> {
     async fn check(&mut self) {
         for seat in &mut self.seats {
             while let Ok(update) = seat.connection.updates.try_recv() {
-                assert_may_hear(&seat.who.username, &format!("{update:?}"));
+                let mut shown = format!("{update:?}");
+                if let TalkUpdate::Presence(room) = &update {
+                    // The gateway sends only the members of this room, and not its note.
+                    shown = shown.replace(&room.state.options.note, "");
+                }
+                assert_may_hear(&seat.who.username, &shown);
             }
         }
         for talk in self.branches.iter().chain([&self.id]) {
             for line in self.house.lines(*talk).await {
+                // Earlier answers keep a marker on the screen, but no later one may have it.
+                let earlier = self.deleted.iter().filter(|(_, lines)| *lines < line.order);
+                let gone: BTreeSet<_> = earlier.map(|(marker, _)| marker.clone()).collect();
                 assert!(
-                    *talk != self.id || markers_of(&line).is_disjoint(&self.deleted),
-                    "{line:?}"
+                    *talk != self.id || markers_of(&line).is_disjoint(&gone),
+                    "{gone:?} in {line:?}"
                 );
                 for seat in &self.seats {
                     if line.audience.contains(&seat.connection.slot.seat) {
@@ -300,4 +301,29 @@ async fn a_shared_story_is_known_to_who_has_come_and_who_comes_but_for_a_crisis(
     assert_eq!(audiences().await, [4, 4, 2, 2]);
     let answer = house.sit(bob(), id).await.ask("What did I miss?").await;
     assert_eq!(markers(&answer.text), markers("zqtortoise"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_note_shapes_the_answers_to_a_later_guest_only_once_it_is_shared_or_rewritten() {
+    let share = TalkChange {
+        shares_story: Some(true),
+        ..TalkChange::default()
+    };
+    for (change, known) in [
+        (share, "zqlenderann"),
+        (with_note("zqrainall"), "zqrainall"),
+    ] {
+        let house = TalkHouse::open(true).await;
+        let mut table = Table::of_chat(&house, false).await;
+        let answer = table.seats[0].ask("Hello.").await;
+        assert_eq!(markers(&answer.text), markers("zqlenderann"));
+
+        table.invite().await;
+        let answer = table.seats[1].ask("What do you know?").await;
+        assert_eq!(markers(&answer.text), markers(""));
+
+        table.order(0, RoomCommand::Change(change)).await;
+        let answer = table.seats[1].ask("And now?").await;
+        assert_eq!(markers(&answer.text), markers(known));
+    }
 }

@@ -3,6 +3,7 @@
 mod audience;
 mod memory;
 mod parrot;
+mod taking_back;
 mod turns;
 
 use crate::chat::{PATIENCE, Place, Server, ann, join};

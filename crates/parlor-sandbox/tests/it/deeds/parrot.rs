@@ -58,10 +58,15 @@ impl Dialect for MarkerParrot {
         prompt: &Prompt,
         pieces: &mpsc::Sender<String>,
     ) -> PortResult<Utterance> {
-        let memories = &prompt.chat.as_ref().unwrap().memories;
+        let chat = prompt.chat.as_ref().unwrap();
+        let memories = &chat.memories;
         let recalled = memories.lines().map(|line| &*line.text);
         let lines = prompt.memory.iter().map(|line| &*line.text);
-        let text = repeated(lines.chain(recalled).chain([&*memories.summary]));
+        let text = repeated(
+            lines
+                .chain(recalled)
+                .chain([&*memories.summary, &*chat.authors_note]),
+        );
         self.until(AnswerStage::Halfway).await;
         let _ = pieces.send(text.clone()).await;
         self.until(AnswerStage::End).await;

@@ -152,7 +152,9 @@ impl Responder {
             let turn = ChatTurn::of(event, said, history, me.clone());
             let context = turn.context();
             let lines = history.take_lines(turn.owner(), said.message_id);
-            let lines = lines.history(&**parts.runner.store(), &context).await?;
+            let lines = lines
+                .history(&**parts.runner.store(), &runtime, &context)
+                .await?;
             let prepared = self
                 .answerer
                 .prepare(runtime.clone(), &context, lines)

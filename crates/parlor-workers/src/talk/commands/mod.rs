@@ -11,6 +11,7 @@ pub(crate) use tables::{FurtherLine, TalkTables};
 
 use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
+use crate::memory::withhold_for_line;
 use crate::step::StepRunner;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
@@ -166,9 +167,23 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 return Err(ChatError::Impossible(why).into());
             }
             line.care = stretch::mark_changed(self.runner, &talk, &line, &edit).await?;
+
+            // This comes first, since the words can't be found again if the process dies after the edit.
+            let after_edit = line.edited(&edit).filter(|_| edit.takes_back());
+            let withhold_answers = async || match &after_edit {
+                Some(now) => {
+                    Box::pin(withhold_for_line(self.runner, &talk, &line, &now.text)).await
+                }
+                None => Ok(()),
+            };
+            withhold_answers().await?;
+
             if across::take_back(&**self.runner.store(), &talk, &line, &edit).await?
                 && let Some(edited) = self.tables.edit(&line, &edit).await?
             {
+                // An answer may have been stored in the meantime.
+                withhold_answers().await?;
+
                 let seat = talk.seat_of(self.visitor.account);
                 if let Some((seat, world)) = seat.zip(self.runner.worlds().get(&talk.world)) {
                     help::count_for_line(self.runner, &world, seat, &edited).await;

@@ -70,6 +70,8 @@ impl TurnWriter<'_> {
             .map(|line| context.hearers().privacy(line))
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
+        let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
+        let privacy = of_lines.max(of_note).max(prepared.privacy());
         let privacy = privacy.unwrap_or(Privacy::Open);
         let is_out_of_place =
             turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));

@@ -1,0 +1,52 @@
+//! What is taken back doesn't return through the answers that repeated it.
+
+use super::TalkHouse;
+use super::parrot::markers;
+use parlor_model::LineEdit;
+use parlor_ports::talk::command::TalkCommand;
+use parlor_ports::talk::connection::TalkUpdate;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn answers_that_repeated_a_line_leave_the_prompts_of_all_talks_with_it() {
+    let replace = LineEdit::Replace("My town is zqporto.".into());
+    for (edit, left) in [(LineEdit::Delete, "zqbees"), (replace, "zqbees zqporto")] {
+        for is_chat in [true, false] {
+            let house = TalkHouse::open(true).await;
+            let mut first = house.begin(is_chat).await;
+            first.ask("I keep zqbees.").await;
+            let told = first.send("My town is zqlyon.", false).await;
+            first.answer().await;
+            first.ask("Well.").await;
+            let mut second = house.begin(!is_chat).await;
+            assert!(second.ask("Where do I live?").await.text.contains("zqlyon"));
+
+            let command = TalkCommand::Edit(told, edit.clone());
+            first.command(command).await.unwrap();
+
+            for seat in [&mut house.begin(true).await, &mut second, &mut first] {
+                let answer = seat.ask("What do you know?").await;
+                assert_eq!(markers(&answer.text), markers(left), "{edit:?}, {is_chat}");
+            }
+            let shown = house.lines(second.talk()).await;
+            assert!(shown.iter().any(|line| line.text.contains("zqlyon")));
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_withheld_answer_returns_to_the_prompts_with_new_words() {
+    for is_chat in [true, false] {
+        let house = TalkHouse::open(true).await;
+        let mut seat = house.begin(is_chat).await;
+        let told = seat.send("My town is zqlyon.", false).await;
+        let answer = seat.answer().await.id;
+
+        for (line, text) in [(told, "Never mind."), (answer, "Take zqsword.")] {
+            let edit = TalkCommand::Edit(line, LineEdit::Replace(text.into()));
+            seat.command(edit).await.unwrap();
+            seat.until(|update| matches!(update, TalkUpdate::Changed(one) if one.line.id == line))
+                .await;
+        }
+        assert_eq!(markers(&seat.ask("Well?").await.text), markers("zqsword"));
+    }
+}
