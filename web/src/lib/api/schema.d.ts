@@ -4109,6 +4109,10 @@ export interface components {
         };
         /** @description A line of a talk. */
         ExportedLine: {
+            /** @description What the character does with it. */
+            actions?: components["schemas"]["ActionShape"][];
+            /** @description Which of them `content` is, from 0. */
+            chosen?: number | null;
             /** @description The words. */
             content: string;
             /**
@@ -4116,23 +4120,36 @@ export interface components {
              * @description When it was said.
              */
             createdAt: string;
+            /** @description True if it was deleted, and only its position remains. */
+            deleted?: boolean | null;
+            /** @description True if a fallback dialect wrote it instead of the character's own. */
+            fallback?: boolean;
             /**
              * Format: uuid
              * @description Its id.
              */
             id: string;
+            /** @description True if nobody said it: it is something that happened in the talk. */
+            narration?: boolean;
             /**
              * Format: int32
-             * @description 1..n over the talk.
+             * @description Its position in the talk, from 1. In a room, the lines that you did not hear count too.
              */
             order: number;
             /**
+             * Format: int32
+             * @description How often it was changed; omitted if it never was.
+             */
+            revision?: number | null;
+            /**
              * @description `user` or `ai`.
-             * @example user
+             * @example ai
              */
             role: string;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
+            /** @description Ids of the actions that were withdrawn when it was regenerated. */
+            withdrawn?: string[];
         };
         /** @description A room with all that a person heard in it. */
         ExportedRoom: {
@@ -4798,14 +4815,14 @@ export interface components {
             help?: string | null;
             /**
              * Format: uuid
-             * @description Its id; pass it as `?after=` to continue after it.
+             * @description Its id.
              */
             id: string;
             /** @description True if nobody said it: it is something that happened in the talk. */
             narration?: boolean;
             /**
              * Format: int32
-             * @description 1..n over the session.
+             * @description Its position in the talk, from 1. In a room, the lines that you did not hear count too.
              */
             order: number;
             /**
@@ -6449,7 +6466,7 @@ export interface components {
             narration?: boolean;
             /**
              * Format: int32
-             * @description Counts all lines of the room, also those that you did not hear.
+             * @description Its position in the talk, from 1. In a room, the lines that you did not hear count too.
              */
             order: number;
             /**
@@ -6467,7 +6484,10 @@ export interface components {
              * @description How often it was changed; omitted if it never was.
              */
             revision?: number | null;
-            /** @description `user` or `ai`. */
+            /**
+             * @description `user` or `ai`.
+             * @example ai
+             */
             role: string;
             /**
              * Format: int32
@@ -7101,7 +7121,7 @@ export interface components {
             note: string;
             /**
              * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
-             *     owner of a room that began as one.
+             *     owner of a room that began as one or has an author's note.
              */
             share_story?: boolean | null;
         };
@@ -7146,7 +7166,7 @@ export interface components {
             note?: string | null;
             /**
              * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
-             *     been shared stays so.
+             *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
              */
             share_story?: boolean | null;
             /** @description The title shown in lists. */
