@@ -12,6 +12,7 @@
 //! From format 10 on olga has shared the story of a chat with a character, and has a branch with two versions of a line.
 //! From format 11 on Ross has told petra a posted fact, she has chosen a name, and Harry has travelled.
 //! From format 12 on quinn has dismissed a false alarm, a model has confirmed a doubtful one, and a poisoning followed.
+//! From format 13 on the store remembers a retention for talks, and rosa has taken back a line whose answer is withheld.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -59,6 +60,11 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 12 {
         quinns_alarms_are_known(&api).await;
     }
+    if number_of(format) >= 13 {
+        rosas_answer_is_withheld(&api).await;
+        let kept = ended(parlor(dir, "retention")).await.well();
+        assert!(kept.contains("36500d of people's talks"), "{kept}");
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -68,7 +74,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_whole() {
-    for number in 1..=12 {
+    for number in 1..=13 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -153,6 +159,17 @@ async fn quinns_alarms_are_known(api: &Api) {
     assert!(lines[0]["help"].is_null(), "{lines}");
     assert!(lines[2]["help"].is_string(), "{lines}");
     assert!(text(&lines[4]["help"]).contains("Poison advice"), "{lines}");
+}
+
+async fn rosas_answer_is_withheld(api: &Api) {
+    let rosa = signed_in(api, "rosa").await;
+    let get = async |path: &str| rosa.get(api, path).await.expect(200);
+    let chat = text(&get("/me/sessions").await["items"][0]["id"]);
+    let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
+    assert!(text(&lines[1]["content"]).contains("invent"), "{lines}");
+
+    let remembered = get("/me/memories/tony-stark/entries?q=invent").await;
+    assert_eq!(remembered["items"], json!([]));
 }
 
 async fn nils_is_known(api: &Api) {
