@@ -196,3 +196,64 @@ async fn a_prompt_says_who_missed_a_line_and_has_no_whisper_before_another_perso
     );
     assert!(!prompt.contains("4711"), "{prompt}");
 }
+
+/// Makes the model repeat the name if it is anywhere in the prompt.
+fn repeat_ottilie(chat: &ModelChat) {
+    chat.provider.reply_with(|asked| {
+        let knows = asked.body.to_string().contains("Ottilie");
+        if knows { "Ottilie, then." } else { "I see." }.to_owned()
+    });
+}
+
+#[tokio::test]
+async fn what_a_guest_takes_back_leaves_the_other_persons_talks_too() {
+    let chat = start(Setting::Embedded).await;
+    repeat_ottilie(&chat);
+    for (round, deletes_account) in [true, false].into_iter().enumerate() {
+        let ann = Guest::up(&chat.api, &format!("Ann{round}")).await;
+        let bob = Guest::up(&chat.api, &format!("Bob{round}")).await;
+        let anns = Seat::begin(&chat, &ann, "rooms", json!({})).await;
+        let joined = bob.accept(&chat.api, &anns.talk).await;
+        let mut bobs = Seat::take(&chat, &bob, "rooms", joined.expect(200)).await;
+        bobs.say("Tony, my sister is Ottilie.").await;
+        let mut alone = Seat::begin(&chat, &ann, "sessions", json!({})).await;
+        assert_eq!(alone.say("Who is it?").await["content"], "Ottilie, then.");
+
+        let path = if deletes_account {
+            "/me".to_owned()
+        } else {
+            let notebook = "/me/memories/tony-stark";
+            let memory = bob.0.get(&chat.api, notebook).await.expect(200);
+            let entry = text(&memory["entries"][0]["id"]);
+            format!("{notebook}/entries/{entry}")
+        };
+        bob.ask(&chat.api, Method::DELETE, &path, Value::Null)
+            .await
+            .expect(204);
+
+        let prompt = alone.prompt_for("Go on.").await;
+        assert!(!prompt.contains("Ottilie"), "{prompt}");
+    }
+}
+
+#[tokio::test]
+async fn deleting_a_talk_withholds_nothing_in_a_blank_one() {
+    let chat = start(Setting::Embedded).await;
+    chat.provider.reply_with(|_| "Ottilie, then.".to_owned());
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let mut old = Seat::begin(&chat, &ann, "sessions", json!({})).await;
+    old.say("My sister is Ottilie.").await;
+    let mut blank = Vec::new();
+    for kind in KINDS {
+        let mut seat = Seat::begin(&chat, &ann, kind, json!({ "blank": true })).await;
+        seat.say("Invent a name.").await;
+        blank.push(seat);
+    }
+
+    let path = format!("/me/sessions/{}", text(&old.talk["id"]));
+    let deleted = ann.ask(&chat.api, Method::DELETE, &path, Value::Null).await;
+    deleted.expect(204);
+    for seat in &mut blank {
+        assert!(seat.prompt_for("Go on.").await.contains("Ottilie"));
+    }
+}

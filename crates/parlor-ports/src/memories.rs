@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::room::{RoomCharacter, RoomLine, SeatNumber};
+use parlor_model::room::{Room, RoomCharacter, RoomLine, SeatNumber};
 use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 
@@ -15,6 +15,22 @@ pub struct Acquaintance {
     pub owner: Uuid,
     pub world: Slug,
     pub character: Slug,
+}
+
+impl Acquaintance {
+    /// Each person who is or was in a talk, with each of its characters.
+    pub fn all_in(talk: &Room) -> Vec<Self> {
+        let mut all = Vec::new();
+        for owner in talk.members.iter().filter_map(|member| member.account) {
+            let characters = talk.members.iter().filter_map(|one| one.character.as_ref());
+            all.extend(characters.map(|character| Self {
+                owner,
+                world: talk.world.clone(),
+                character: character.slug.clone(),
+            }));
+        }
+        all
+    }
 }
 
 impl From<&Session> for Acquaintance {

@@ -8,7 +8,7 @@ use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::past_talks::TakenBackLine;
+use parlor_model::past_talks::TakenBack;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     NamedRoomLine, Room, RoomCharacter, RoomLine, SeatNumber, TalkChange, TalkSetup,
@@ -137,15 +137,14 @@ pub trait RoomApi: Send + Sync {
         query: NotebookQuery,
     ) -> Result<Vec<NotebookEntry>, RoomError>;
 
-    /// Keeps the answers that drew on these entries of a notebook out of prompts. Call it before they are changed.
-    async fn withhold_answers_to_entries(
+    /// Keeps the answers that drew on what is taken back out of this character's prompts, in all of this person's chats
+    /// and rooms. Repeating one of `names` doesn't count.
+    async fn withhold_answers(
         &self,
         of: &Acquaintance,
-        entries: Vec<TakenBackLine>,
+        taken_back: TakenBack,
+        names: Vec<Name>,
     ) -> Result<(), RoomError>;
-
-    /// The same for the answers in other talks that drew on a chat or a room. Call it before that is deleted.
-    async fn withhold_answers_to_talk(&self, talk: &Room) -> Result<(), RoomError>;
 
     /// Turns one of the owner's chats into a room with the same id, in which `newcomer` has a seat too, or does neither.
     /// An answer that the chat still owes is said in the room. The chat's connections are left to the caller.

@@ -2,7 +2,6 @@
 
 use crate::{StoredTalk, TalkError, TalkForm, TalkRef, TalkResult, Talks};
 use parlor_model::AccountId;
-use parlor_model::past_talks::TakenBackLine;
 use parlor_model::room::{Room, TalkChange};
 use parlor_ports::chat::Visitor;
 use parlor_ports::memories::Acquaintance;
@@ -65,11 +64,10 @@ impl Talks {
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
     pub async fn delete(&self, account: Uuid, talk: TalkRef) -> TalkResult<()> {
-        if let Some(rooms) = &self.rooms
-            && let Some(found) = self.load(talk).await?
+        if let Some(found) = self.load(talk).await?
             && found.room.owner == account
         {
-            rooms.withhold_answers_to_talk(&found.room).await?;
+            self.withhold_answers_to_talk(&found.room).await?;
         }
 
         if self.form_of(talk).await? == TalkForm::Room {
@@ -85,24 +83,11 @@ impl Talks {
     /// Permanently deletes an account with all its data, and ends the subscriptions to its chats. Returns false if there
     /// is no such account.
     pub async fn delete_person(&self, account: Uuid) -> TalkResult<bool> {
+        self.withhold_answers_to_person(account).await?;
         if let Some(chats) = &self.chats {
             chats.delete_all(account).await?;
         }
         Ok(self.store.delete_account(AccountId(account)).await?)
-    }
-
-    /// Keeps the answers that drew on these entries of a notebook out of prompts. Call it before they are changed.
-    pub async fn withhold_answers(
-        &self,
-        of: &Acquaintance,
-        entries: Vec<TakenBackLine>,
-    ) -> TalkResult<()> {
-        match &self.rooms {
-            Some(rooms) if !entries.is_empty() => {
-                Ok(rooms.withhold_answers_to_entries(of, entries).await?)
-            }
-            _ => Ok(()),
-        }
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.

@@ -17,6 +17,7 @@ mod planner;
 mod seat;
 mod stored;
 mod subscription;
+mod withholding;
 mod witnesses;
 
 pub use awaited::AwaitedAnswer;

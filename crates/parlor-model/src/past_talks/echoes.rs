@@ -4,81 +4,62 @@
 //! would cost every later answer. An answer counts if it replies to the line, or repeats words that the line introduced.
 
 use super::index::{IndexedLine, LineIndex};
-use super::passages::passages;
+use super::taken_back::{TakenBack, TakenBackLine, WordRarity};
 use super::terms::{Term, TermCache, distinct_terms, folded_words};
 use crate::conversation::SpeakerRole;
 use crate::id::ConversationId;
 use crate::line_key::LineKey;
 use crate::name::Name;
 use crate::room::RoomLine;
-use crate::words::{self, is_dense, is_filler};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
 
-/// If no more words than this are taken back, repeating any one of them counts. Among more, some would be repeated by
-/// chance, so it takes a name, a number, or half of a line's words.
+/// If no more uncommon words than this are taken back, repeating any one of them counts. Among more, some would be
+/// repeated by chance.
 const FEW_WORDS: usize = 16;
 
-/// What a person takes back.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum TakenBack {
-    /// These lines, and their copies in branches.
-    Lines(Vec<TakenBackLine>),
-    /// What people have said in a talk. Its branches keep their copies.
-    Talk(ConversationId),
+/// An answer that drew on what is taken back.
+#[derive(Debug, Clone, Copy)]
+pub struct EchoingAnswer<'a> {
+    pub line: &'a RoomLine,
+    pub talk: ConversationId,
+    /// False if the answer can only have recalled the words from another talk.
+    pub shares_talk: bool,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct TakenBackLine {
-    pub key: LineKey,
-    pub at: DateTime<Utc>,
-    pub text: String,
-    /// The text that replaces it, which is empty if nothing does.
-    pub replacement: String,
-}
-
-impl TakenBackLine {
-    pub fn of(line: &RoomLine, replacement: &str) -> Self {
-        Self {
-            key: LineKey::of(line.id, line.at),
-            at: line.at,
-            text: line.text.clone(),
-            replacement: replacement.to_owned(),
-        }
-    }
-
-    /// The terms that the replacement lacks, each with whether it looks like a name or a number.
-    fn lost_terms(&self) -> HashMap<Term, bool> {
-        let kept = distinct_terms(&self.replacement);
-        let mut lost = HashMap::default();
-        for passage in passages(&self.text) {
-            for word in words::words(passage) {
-                let is_single_sign =
-                    word.text.starts_with(is_dense) && word.text.chars().count() == 1;
-                let term = Term::of(&word.text);
-                if is_filler(&word.text) || is_single_sign || kept.contains(&term) {
-                    continue;
-                }
-
-                let written = &passage[word.start..word.end];
-                let before = passage[..word.start].trim_end();
-                let begins_sentence =
-                    before.is_empty() || before.ends_with(['.', '!', '?', '"', '*']);
-                let is_name = written.starts_with(char::is_uppercase) && !begins_sentence;
-                *lost.entry(term).or_default() |= is_name || written.contains(char::is_numeric);
-            }
-        }
-        lost
-    }
+/// A line that is taken back.
+struct EchoSource {
+    key: LineKey,
+    at: DateTime<Utc>,
+    lost: HashMap<Term, WordRarity>,
 }
 
 /// A word that a line introduced.
-struct IntroducedWord {
-    /// The line's place among those that are taken back.
-    line: usize,
-    is_distinctive: bool,
+struct IntroducedWord<'a> {
+    term: Term,
+    source: &'a EchoSource,
+    rarity: WordRarity,
     /// When a person first said it again in a line that stays. Later answers may have it from there.
     said_again_at: Option<DateTime<Utc>>,
+}
+
+impl IntroducedWord<'_> {
+    /// True if an answer that was given at `at`, and has `terms`, repeats this word by more than chance.
+    fn is_echoed(&self, terms: &[Term], at: DateTime<Utc>, is_one_of_few: bool) -> bool {
+        if at < self.source.at || self.said_again_at.is_some_and(|again| again <= at) {
+            return false;
+        }
+
+        let lost = &self.source.lost;
+        let shared = terms.iter().filter(|term| lost.contains_key(term)).count();
+        match self.rarity {
+            // Many languages inflect names, so any word with the same root counts.
+            WordRarity::NameOrNumber => true,
+            _ if !terms.contains(&self.term) => false,
+            WordRarity::Uncommon => is_one_of_few || 2 * shared >= lost.len(),
+            WordRarity::Everyday => 2 * shared > lost.len(),
+        }
+    }
 }
 
 /// A search among all lines that a character shares with a person.
@@ -93,49 +74,52 @@ pub struct EchoSearch<'a> {
 
 impl<'a> EchoSearch<'a> {
     /// The characters' lines that drew on what is taken back, including their copies.
-    pub fn answers(&self) -> Vec<&'a RoomLine> {
-        let mut sources: Vec<_> = self
-            .source_lines()
-            .into_iter()
-            .map(|line| (line.lost_terms(), line))
-            .collect();
-        sources.retain(|(lost, line)| !lost.is_empty() || line.replacement.is_empty());
-        let Some(earliest) = sources.iter().map(|(_, line)| line.at).min() else {
+    pub fn answers(&self) -> Vec<EchoingAnswer<'a>> {
+        let sources = self.sources();
+        let Some(earliest) = sources.first().map(|source| source.at) else {
             return Vec::new();
         };
 
         let introduced = self.introduced_words(&sources);
-        let replied_to: HashSet<_> = sources.iter().map(|(_, line)| line.key).collect();
+        let uncommon = introduced
+            .iter()
+            .filter(|word| word.rarity > WordRarity::Everyday);
+        let are_few = uncommon.count() <= FEW_WORDS;
+        let mut by_root: HashMap<u64, Vec<_>> = HashMap::default();
+        for word in &introduced {
+            by_root.entry(word.term.root).or_default().push(word);
+        }
+
         let mut known_terms = TermCache::default();
-        let mut repeats_something = |answer: &RoomLine| {
+        let mut repeats_a_word = |answer: &RoomLine| {
             let mut terms = known_terms.terms(&folded_words(&answer.text));
             terms.dedup();
-            let words = terms.iter().filter_map(|term| introduced.get(term));
-            let mut words = words.filter(|word| {
-                sources[word.line].1.at <= answer.at
-                    && word.said_again_at.is_none_or(|at| answer.at < at)
-            });
-            words.any(|word| {
-                let lost = &sources[word.line].0;
-                let shared = terms.iter().filter(|term| lost.contains_key(term));
-                introduced.len() <= FEW_WORDS
-                    || word.is_distinctive
-                    || 2 * shared.count() >= lost.len()
-            })
+            let mut words = terms
+                .iter()
+                .filter_map(|term| by_root.get(&term.root))
+                .flatten();
+            words.any(|word| word.is_echoed(&terms, answer.at, are_few))
         };
 
+        let keys: HashSet<_> = sources.iter().map(|source| source.key).collect();
+        let with_source = self.lines().filter(|(_, one)| keys.contains(&one.key));
+        let talks_with_source: HashSet<_> = with_source.map(|(talk, _)| talk).collect();
+        // A talk's replies are deleted with it, and its branches keep theirs.
         let is_reply = |one: &IndexedLine| {
-            matches!(self.taken_back, TakenBack::Lines(_))
-                && one
-                    .origin
-                    .is_some_and(|origin| replied_to.contains(&origin.key))
+            !matches!(self.taken_back, TakenBack::Talk(_))
+                && one.origin.is_some_and(|origin| keys.contains(&origin.key))
         };
+
         let later_answers = self.lines().filter(|(talk, one)| {
             one.line.role == SpeakerRole::Ai && one.line.at >= earliest && self.stays(*talk, one)
         });
         later_answers
-            .filter(|(_, one)| is_reply(one) || repeats_something(&one.line))
-            .map(|(_, one)| &one.line)
+            .filter(|(_, one)| is_reply(one) || repeats_a_word(&one.line))
+            .map(|(talk, one)| EchoingAnswer {
+                line: &one.line,
+                talk,
+                shares_talk: talks_with_source.contains(&talk),
+            })
             .collect()
     }
 
@@ -146,41 +130,54 @@ impl<'a> EchoSearch<'a> {
         })
     }
 
-    fn source_lines(&self) -> Vec<TakenBackLine> {
-        match self.taken_back {
-            TakenBack::Lines(lines) => lines.clone(),
-            TakenBack::Talk(talk) => {
-                let lines = self.indexes.iter().flat_map(|index| index.lines_of(*talk));
-                let said = lines.filter(|one| one.line.role == SpeakerRole::User);
-                said.map(|one| TakenBackLine::of(&one.line, "")).collect()
+    /// The lines that are deleted or lose a word, oldest first.
+    fn sources(&self) -> Vec<EchoSource> {
+        let lines = if let TakenBack::Lines(lines) = self.taken_back {
+            lines.clone()
+        } else {
+            let said = self.lines().filter(|(talk, one)| {
+                one.line.role == SpeakerRole::User && self.is_taken_back(*talk, one)
+            });
+            said.map(|(_, one)| TakenBackLine::of(&one.line, ""))
+                .collect()
+        };
+
+        let mut sources = Vec::new();
+        for line in lines {
+            let lost = line.lost_terms();
+            if !lost.is_empty() || line.replacement.is_empty() {
+                let TakenBackLine { key, at, .. } = line;
+                sources.push(EchoSource { key, at, lost });
             }
+        }
+        sources.sort_by_key(|source| source.at);
+        sources
+    }
+
+    fn is_taken_back(&self, talk: ConversationId, one: &IndexedLine) -> bool {
+        match self.taken_back {
+            TakenBack::Lines(lines) => lines.iter().any(|line| line.key == one.key),
+            TakenBack::Talk(deleted) => talk == *deleted,
+            TakenBack::Person(account) => one.line.account == Some(*account),
         }
     }
 
     fn stays(&self, talk: ConversationId, one: &IndexedLine) -> bool {
-        let is_taken_back = match self.taken_back {
-            TakenBack::Lines(lines) => lines.iter().any(|line| line.key == one.key),
-            TakenBack::Talk(deleted) => talk == *deleted,
-        };
-        !is_taken_back && !one.line.changes.deleted && !(self.is_gone)(&one.line)
+        !self.is_taken_back(talk, one) && !one.line.changes.deleted && !(self.is_gone)(&one.line)
     }
 
     /// The lost terms that nobody had used before.
-    fn introduced_words(
-        &self,
-        sources: &[(HashMap<Term, bool>, TakenBackLine)],
-    ) -> HashMap<Term, IntroducedWord> {
-        let mut introduced: HashMap<Term, IntroducedWord> = HashMap::default();
-        let mut oldest_first: Vec<_> = sources.iter().enumerate().collect();
-        oldest_first.sort_by_key(|(_, (_, line))| line.at);
-        for (line, (lost, _)) in oldest_first {
-            for term in lost.keys() {
-                let word = introduced.entry(*term).or_insert(IntroducedWord {
-                    line,
-                    is_distinctive: false,
+    fn introduced_words<'s>(&self, sources: &'s [EchoSource]) -> Vec<IntroducedWord<'s>> {
+        let mut first_uses: HashMap<Term, IntroducedWord<'_>> = HashMap::default();
+        for source in sources {
+            for (&term, &rarity) in &source.lost {
+                let word = first_uses.entry(term).or_insert(IntroducedWord {
+                    term,
+                    source,
+                    rarity,
                     said_again_at: None,
                 });
-                word.is_distinctive |= lost[term];
+                word.rarity = word.rarity.max(rarity);
             }
         }
 
@@ -189,21 +186,20 @@ impl<'a> EchoSearch<'a> {
             .iter()
             .flat_map(|name| distinct_terms(name))
             .collect();
-        introduced.retain(|term, word| {
-            let at = sources[word.line].1.at;
-            let mut is_new = !names.contains(term);
-            for (talk, one) in self.lines_with(*term) {
-                if one.line.at < at {
+        let mut words: Vec<_> = first_uses.into_values().collect();
+        words.retain_mut(|word| {
+            let mut is_new = !names.contains(&word.term);
+            for (talk, one) in self.lines_with(word.term) {
+                if one.line.at < word.source.at {
                     is_new &= (self.is_gone)(&one.line);
                 } else if one.line.role == SpeakerRole::User && self.stays(talk, one) {
                     let first = word.said_again_at.get_or_insert(one.line.at);
                     *first = one.line.at.min(*first);
                 }
             }
-            // A branch keeps its copy of the line, which has the same time.
-            is_new && word.said_again_at != Some(at)
+            is_new
         });
-        introduced
+        words
     }
 
     fn lines_with(

@@ -15,6 +15,7 @@ mod passages;
 mod past;
 mod ranking;
 mod subjects;
+mod taken_back;
 mod terms;
 #[cfg(test)]
 mod tests;
@@ -22,9 +23,10 @@ mod vector;
 mod wording;
 
 pub use self::cue::RecallCue;
-pub use self::echoes::{EchoSearch, TakenBack, TakenBackLine};
+pub use self::echoes::{EchoSearch, EchoingAnswer};
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};
+pub use self::taken_back::{TakenBack, TakenBackLine};
 pub use self::vector::Embedding;
 pub use self::wording::{TermRun, TermSet, asks_something};

@@ -285,7 +285,7 @@ fn echoes(index: &LineIndex, text: Option<&str>, replacement: &str) -> Vec<Strin
     search
         .answers()
         .iter()
-        .map(|line| line.text.clone())
+        .map(|answer| answer.line.text.clone())
         .collect()
 }
 
@@ -337,6 +337,22 @@ fn deleting_a_long_talk_withholds_its_names_and_facts_but_not_every_word_of_it()
         found,
         ["Give my regards to Ottilie.", "Mind your diabetes."]
     );
+}
+
+#[test]
+fn an_everyday_word_is_no_echo_but_an_inflected_name_is() {
+    let index = index_of(&[
+        (
+            1,
+            User,
+            "Good morning! My eyes hurt, and I need to find the door key.",
+        ),
+        (1, User, "Моего брата зовут Михаил."),
+        (2, User, "Hello."),
+        (2, Ai, "Her eyes narrow. Good, you find a door."),
+        (2, Ai, "Привет Михаилу."),
+    ]);
+    assert_eq!(echoes(&index, None, ""), ["Привет Михаилу."]);
 }
 
 #[test]

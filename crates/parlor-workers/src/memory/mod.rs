@@ -22,7 +22,7 @@ mod written;
 
 pub(crate) use self::forgetting::Forgetting;
 pub(crate) use self::trace::AnswerTrace;
-pub(crate) use self::withholding::{withhold, withhold_for_line, withhold_for_members};
+pub(crate) use self::withholding::{withhold, withhold_for_line};
 
 use self::choice::{LinesInSight, MemoryChoice};
 use self::meaning::CueEmbedder;

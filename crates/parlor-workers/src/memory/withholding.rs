@@ -5,12 +5,14 @@ use super::reach::{MemoryReading, snapshots};
 use super::search::MemorySearch;
 use crate::past_cache::off_thread;
 use crate::step::StepRunner;
-use parlor_model::Name;
 use parlor_model::past_talks::{EchoSearch, TakenBack, TakenBackLine};
 use parlor_model::room::{Room, RoomLine};
+use parlor_model::world::PeopleMemory;
+use parlor_model::{ConversationId, Name};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::NotebookMark;
+use parlor_ports::store::Store;
 use std::collections::HashMap;
 
 /// For a line whose text is replaced by `replacement`, or deleted if that is empty.
@@ -21,28 +23,10 @@ pub(crate) async fn withhold_for_line(
     replacement: &str,
 ) -> PortResult<()> {
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
-    let mut witnesses = talk.clone();
-    witnesses
-        .members
-        .retain(|member| !member.is_person() || line.audience.contains(&member.seat));
-    withhold_for_members(runner, &witnesses, &taken_back).await
-}
-
-/// Looks into all talks that any of this talk's people have had with any of its characters.
-pub(crate) async fn withhold_for_members(
-    runner: &StepRunner,
-    talk: &Room,
-    taken_back: &TakenBack,
-) -> PortResult<()> {
-    let members = || talk.members.iter();
-    let names: Vec<_> = members().map(|member| member.name.clone()).collect();
-    for owner in members().filter_map(|member| member.account) {
-        for character in members().filter_map(|member| member.character.as_ref()) {
-            let of = Acquaintance {
-                owner,
-                world: talk.world.clone(),
-                character: character.slug.clone(),
-            };
+    let names: Vec<_> = talk.members.iter().map(|one| one.name.clone()).collect();
+    for of in Acquaintance::all_in(talk) {
+        let seat = talk.person(of.owner).map(|person| person.seat);
+        if seat.is_some_and(|seat| line.audience.contains(&seat)) {
             withhold(runner, &of, taken_back.clone(), names.clone()).await?;
         }
     }
@@ -59,13 +43,14 @@ pub(crate) async fn withhold(
     let Some(world) = runner.worlds().get(&of.world) else {
         return Ok(());
     };
+    let recalls_other_talks = world.memory.people == PeopleMemory::Always;
     let store = &**runner.store();
     let search = MemorySearch::for_notebook(world, of);
     let sources = search.sources(runner, false).await?;
     let reading = MemoryReading::load(store, search, PersonMemory::default(), &sources).await?;
     let snapshots = snapshots(&sources).await;
 
-    let marks = off_thread(move || {
+    let by_talk = off_thread(move || {
         let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
         let search = EchoSearch {
             indexes: &indexes,
@@ -73,14 +58,34 @@ pub(crate) async fn withhold(
             names: &names,
             is_gone: &|line| reading.forgetting.hides(line),
         };
-        // A line and its copies share one mark.
-        let marks = search.answers().into_iter().map(NotebookMark::withholding);
-        let by_key: HashMap<_, _> = marks.map(|mark| (mark.key, mark)).collect();
-        Vec::from_iter(by_key.into_values())
+        let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
+        for answer in search.answers() {
+            let marks = by_talk
+                .entry((answer.talk, answer.shares_talk))
+                .or_default();
+            marks.push(NotebookMark::withholding(answer.line));
+        }
+        by_talk
     });
-    let marks = marks.await?;
-    if marks.is_empty() {
+
+    // A line and its copies share one mark.
+    let mut by_key = HashMap::new();
+    for ((talk, shares_talk), marks) in by_talk.await? {
+        if shares_talk || recalls_other_talks && !is_blank(store, talk).await? {
+            by_key.extend(marks.into_iter().map(|mark| (mark.key, mark)));
+        }
+    }
+    if by_key.is_empty() {
         return Ok(());
     }
+    let marks: Vec<_> = by_key.into_values().collect();
     store.change_notebook(of, &marks, &[]).await
+}
+
+async fn is_blank(store: &dyn Store, talk: ConversationId) -> PortResult<bool> {
+    if let Some(chat) = store.session(talk).await? {
+        return Ok(chat.options.is_blank);
+    }
+    let room = store.room(talk).await?;
+    Ok(room.is_some_and(|room| room.state.options.is_blank))
 }

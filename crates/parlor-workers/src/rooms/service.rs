@@ -2,7 +2,7 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, RoomService, full, impossible, rules};
-use crate::memory::{withhold, withhold_for_members};
+use crate::memory::withhold;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::stretch::{self, IncomingLine};
@@ -10,7 +10,7 @@ use crate::talk::{help, typed};
 use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_model::hex::hex;
-use parlor_model::past_talks::{TakenBack, TakenBackLine};
+use parlor_model::past_talks::TakenBack;
 use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     MemberStanding, NamedRoomLine, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
@@ -98,16 +98,13 @@ impl RoomApi for RoomService {
         Ok(self.0.answerer.memory().notebook(world, of, query).await?)
     }
 
-    async fn withhold_answers_to_entries(
+    async fn withhold_answers(
         &self,
         of: &Acquaintance,
-        entries: Vec<TakenBackLine>,
+        taken_back: TakenBack,
+        names: Vec<Name>,
     ) -> Result<(), RoomError> {
-        Ok(withhold(&self.0.runner, of, TakenBack::Lines(entries), Vec::new()).await?)
-    }
-
-    async fn withhold_answers_to_talk(&self, talk: &Room) -> Result<(), RoomError> {
-        Ok(withhold_for_members(&self.0.runner, talk, &TakenBack::Talk(talk.id)).await?)
+        Ok(withhold(&self.0.runner, of, taken_back, names).await?)
     }
 
     async fn make_of_chat(

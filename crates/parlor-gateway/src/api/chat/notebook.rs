@@ -3,9 +3,9 @@
 use crate::problem::Problem;
 use crate::state::AppState;
 use chrono::{DateTime, Utc};
-use parlor_model::LineKey;
 use parlor_model::past_talks::TakenBackLine;
 use parlor_model::prompt::MemorySource;
+use parlor_model::{ConversationId, LineKey};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use serde::Serialize;
@@ -126,7 +126,7 @@ fn entry_text(text: &str) -> Result<String, Problem> {
 pub(super) struct NotebookChange {
     keep: Vec<NotebookMark>,
     remove: Vec<LineKey>,
-    taken_back: Vec<TakenBackLine>,
+    taken_back: Vec<(Option<ConversationId>, TakenBackLine)>,
 }
 
 impl NotebookChange {
@@ -193,12 +193,13 @@ impl NotebookChange {
     }
 
     fn take_back(&mut self, entry: &NotebookEntry, replacement: &str) {
-        self.taken_back.push(TakenBackLine {
+        let line = TakenBackLine {
             key: entry.key,
             at: entry.at,
             text: entry.text.clone(),
             replacement: replacement.to_owned(),
-        });
+        };
+        self.taken_back.push((entry.talk, line));
     }
 
     pub(super) fn delete(&mut self, entry: &NotebookEntry) {
@@ -239,7 +240,9 @@ impl NotebookChange {
             return Err(Problem::conflict("notebook_full", detail));
         }
 
-        app.talks.withhold_answers(of, self.taken_back).await?;
+        app.talks
+            .withhold_answers_to_entries(of, self.taken_back)
+            .await?;
 
         // An export lists the memories that have a row.
         let memory = app.store.memory(of).await?;

@@ -1,0 +1,94 @@
+//! What a person takes back, and the words that a line loses by that.
+
+use super::passages::passages;
+use super::terms::{Term, distinct_terms};
+use crate::id::ConversationId;
+use crate::line_key::LineKey;
+use crate::room::RoomLine;
+use crate::words::{self, Word, is_dense, is_filler};
+use chrono::{DateTime, Utc};
+use foldhash::{HashMap, HashSet};
+use std::sync::LazyLock;
+use uuid::Uuid;
+
+/// English words that any answer may have by chance.
+static EVERYDAY_TERMS: LazyLock<HashSet<Term>> = LazyLock::new(|| {
+    let words = include_str!("everyday_words.txt").split_whitespace();
+    words.map(Term::of).collect()
+});
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum TakenBack {
+    /// These lines, and their copies in branches.
+    Lines(Vec<TakenBackLine>),
+    /// What people have said in a talk. Its branches keep their copies.
+    Talk(ConversationId),
+    /// All that the person with this account has said.
+    Person(Uuid),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct TakenBackLine {
+    pub key: LineKey,
+    pub at: DateTime<Utc>,
+    pub text: String,
+    /// The text that replaces it, which is empty if nothing does.
+    pub replacement: String,
+}
+
+/// How much it says that an answer has a word, from least to most.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum WordRarity {
+    Everyday,
+    Uncommon,
+    NameOrNumber,
+}
+
+impl WordRarity {
+    fn of(word: &Word, term: Term, passage: &str) -> Self {
+        let written = &passage[word.start..word.end];
+        let before = passage[..word.start].trim_end();
+        let begins_sentence = before.is_empty() || before.ends_with(['.', '!', '?', '"', '*']);
+        let is_name = written.starts_with(char::is_uppercase) && !begins_sentence;
+
+        if is_name || written.contains(char::is_numeric) {
+            Self::NameOrNumber
+        } else if EVERYDAY_TERMS.contains(&term) {
+            Self::Everyday
+        } else {
+            Self::Uncommon
+        }
+    }
+}
+
+impl TakenBackLine {
+    pub fn of(line: &RoomLine, replacement: &str) -> Self {
+        Self {
+            key: LineKey::of(line.id, line.at),
+            at: line.at,
+            text: line.text.clone(),
+            replacement: replacement.to_owned(),
+        }
+    }
+
+    /// The terms that the replacement lacks.
+    pub(super) fn lost_terms(&self) -> HashMap<Term, WordRarity> {
+        let kept = distinct_terms(&self.replacement);
+        let mut lost = HashMap::default();
+        for passage in passages(&self.text) {
+            for word in words::words(passage) {
+                let is_single_sign =
+                    word.text.starts_with(is_dense) && word.text.chars().count() == 1;
+                let term = Term::of(&word.text);
+                if is_filler(&word.text) || is_single_sign || kept.contains(&term) {
+                    continue;
+                }
+
+                let rarity = WordRarity::of(&word, term, passage);
+                let known = lost.entry(term).or_insert(rarity);
+                *known = rarity.max(*known);
+            }
+        }
+        lost
+    }
+}
