@@ -8,7 +8,7 @@ use parlor_bus::{AmqpBus, KafkaBus};
 use parlor_model::world::Topology;
 use parlor_model::{Clock, SystemClock, World};
 use parlor_ports::bus::Bus;
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_sandbox::process::{RunningServer, address_in};
 use parlor_sandbox::{Scenario, ServerProcess, load, scenario};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};

@@ -2,7 +2,7 @@
 //! that live views follow.
 //!
 //! The traits are split by their users. [`StepStore`] is the workers' hot path, [`OutboxStore`] serves the relay,
-//! [`Library`] readers, [`Changes`] the live view, and [`Upkeep`] and [`Inspection`] operators. [`Recall`] finds old
+//! [`ConversationStore`] readers, [`Changes`] the live view, and [`StoreAdmin`] and [`Inspection`] operators. [`Recall`] finds old
 //! lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles, [`UsageStore`] language model
 //! usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running world, [`AccountStore`]
 //! people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions they own,
@@ -182,7 +182,7 @@ pub enum MessageCursor {
 /// Queries for readers. None waits for a writer.
 #[async_trait]
 #[delegable]
-pub trait Library: Send + Sync {
+pub trait ConversationStore: Send + Sync {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>>;
 
     /// Conversations, newest first. With a participant filter, at most [`CONVERSATIONS_SEARCHED`] are scanned, so a
@@ -272,7 +272,7 @@ pub const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 /// What an operator and the commands need.
 #[async_trait]
 #[delegable]
-pub trait Upkeep: Send + Sync {
+pub trait StoreAdmin: Send + Sync {
     /// Signals that the process is about to end, so a store that delays writes to batch them stops doing so.
     fn hurry(&self) {}
 
@@ -348,9 +348,9 @@ pub trait Upkeep: Send + Sync {
 pub trait Store:
     StepStore
     + OutboxStore
-    + Library
+    + ConversationStore
     + Changes
-    + Upkeep
+    + StoreAdmin
     + UsageStore
     + Recall
     + Pacing

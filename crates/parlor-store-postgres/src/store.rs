@@ -86,7 +86,7 @@ impl Store for PostgresStore {}
 impl PostgresStore {
     /// Connects to the server at `url` (`postgres://user:password@host:port/database`, with libpq's parameters such
     /// as `sslmode`). Doesn't check the schema: see
-    /// [`pending_migrations`](parlor_ports::store::Upkeep::pending_migrations).
+    /// [`pending_migrations`](parlor_ports::store::StoreAdmin::pending_migrations).
     ///
     /// # Errors
     /// Retryable if the server is unavailable; terminal if the URL is invalid or the server refuses us. No error

@@ -92,7 +92,7 @@ mod tests {
     use super::*;
     use crate::{SqliteOptions, SqliteStore};
     use parlor_model::SystemClock;
-    use parlor_ports::store::Upkeep;
+    use parlor_ports::store::StoreAdmin;
     use rusqlite::params;
     use std::sync::Arc;
     use std::time::Duration;

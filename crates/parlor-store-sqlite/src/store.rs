@@ -7,7 +7,7 @@ use crate::readers::{ReadWork, Readers};
 use crate::writer::{Tx, Writer, find_world};
 use parlor_model::{Clock, Slug};
 use parlor_ports::faults::FaultSwitches;
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::{PortError, PortResult};
 use parlor_store_memory::EphemeralStore;
 use parlor_store_sql::AnyResult;

@@ -3,7 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a test that cannot go on says where")]
 
 use parlor_model::{Slug, SystemClock};
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_store_sqlite::{LineRetention, SqliteOptions, SqliteStore};
 use std::sync::Arc;
 use tempfile::TempDir;

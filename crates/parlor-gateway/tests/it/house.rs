@@ -32,7 +32,7 @@ use parlor_ports::pacing::Pacing;
 use parlor_ports::presence::Presence;
 use parlor_ports::quota::RequestQuota;
 use parlor_ports::recall::Recall;
-use parlor_ports::store::{Library, Upkeep};
+use parlor_ports::store::{ConversationStore, StoreAdmin};
 use parlor_ports::{PortError, PortResult};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use serde_json::Value;
@@ -305,7 +305,7 @@ impl Director for House {
     }
 
     async fn set_paused(&self, world: &Slug, paused: bool) -> Result<(), DirectorError> {
-        Ok(Upkeep::set_paused(self, world, paused, noon()).await?)
+        Ok(StoreAdmin::set_paused(self, world, paused, noon()).await?)
     }
 
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError> {

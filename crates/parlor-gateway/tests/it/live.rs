@@ -4,7 +4,7 @@ use crate::house::{House, TALK, conversation, house, house_on, message, noon};
 use crate::store::{in_private, wait};
 use parlor_gateway::{Gateway, GatewayOptions, serve};
 use parlor_model::{ConversationId, Message};
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_store_sqlite::SqliteOptions;
 use serde_json::Value;
 use std::net::SocketAddr;

@@ -18,7 +18,7 @@ use parlor_model::{
 use parlor_ports::directory::Directory;
 use parlor_ports::pacing::Pacing;
 use parlor_ports::presence::{DesiredState, Presence};
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use uuid::Uuid;

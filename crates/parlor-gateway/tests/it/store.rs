@@ -3,7 +3,7 @@
 use crate::house::{House, message, noon, slug};
 use parlor_model::{Conversation, ConversationId, Effects, EventId, Guard, Message, NewMessage};
 use parlor_ports::page::Cursor;
-use parlor_ports::store::{Changes, CommitOutcome, StepStore, Store, Upkeep};
+use parlor_ports::store::{Changes, CommitOutcome, StepStore, Store, StoreAdmin};
 use parlor_ports::{Delegate, PortResult};
 use parlor_store_sqlite::SqliteStore;
 use std::sync::Arc;

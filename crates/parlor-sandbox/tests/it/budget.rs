@@ -10,7 +10,7 @@ use parlor_dialect::llm::model::{
 };
 use parlor_model::world::Llm;
 use parlor_model::{Clock, ManualClock, TokenCount, World};
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::usage::{BudgetDay, Usage, UsageAmount};
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

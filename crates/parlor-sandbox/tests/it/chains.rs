@@ -2,7 +2,7 @@
 
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Clock, Envelope, EventBody, Message, Slug, SystemClock};
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_sandbox::{Scenario, scenario};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::{BatchItem, StepResult, StepRunner};

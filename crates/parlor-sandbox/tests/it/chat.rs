@@ -14,7 +14,7 @@ use parlor_ports::bus::Bus;
 use parlor_ports::cache::{Cache, SessionHolder};
 use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
 use parlor_ports::dialect::Dialect;
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;

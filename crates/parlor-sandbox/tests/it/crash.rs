@@ -3,7 +3,7 @@
 use parlor_bus::EmbeddedBus;
 use parlor_model::{Clock, SystemClock};
 use parlor_ports::bus::Bus;
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_sandbox::node::whole_cast;
 use parlor_sandbox::{Counts, Node, NodeOptions, Openings, Scenario, load};
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

@@ -5,7 +5,7 @@ use parlor_model::{
     Clock, Conversation, ConversationId, ConversationKind, ConversationStatus, Effects, EventId,
     Guard, ManualClock,
 };
-use parlor_ports::store::{Library, StepStore, Upkeep};
+use parlor_ports::store::{ConversationStore, StepStore, StoreAdmin};
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

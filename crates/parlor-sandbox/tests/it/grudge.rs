@@ -6,7 +6,7 @@ use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Clock, ManualClock, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{Dialect, Utterance};
-use parlor_ports::store::{Store, Upkeep};
+use parlor_ports::store::{Store, StoreAdmin};
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

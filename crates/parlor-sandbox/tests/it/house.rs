@@ -8,7 +8,7 @@ use parlor_model::{
 use parlor_ports::bus::Bus;
 use parlor_ports::dialect::Dialect;
 use parlor_ports::director::StartRequest;
-use parlor_ports::store::{MessageCursor, Store, Upkeep};
+use parlor_ports::store::{MessageCursor, Store, StoreAdmin};
 use parlor_sandbox::node::whole_cast;
 use parlor_sandbox::scenario::runtime;
 use parlor_sandbox::{Node, NodeOptions, Scenario};

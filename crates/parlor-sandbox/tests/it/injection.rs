@@ -7,7 +7,7 @@ use parlor_dialect::testkit::FakeProvider;
 use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Clock, Dice, ManualClock, Message, SystemClock};
-use parlor_ports::store::{Happening, Store, Upkeep};
+use parlor_ports::store::{Happening, Store, StoreAdmin};
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::play::play;

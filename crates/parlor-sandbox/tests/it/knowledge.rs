@@ -6,7 +6,7 @@ use parlor_model::Name;
 use parlor_model::{Clock, ManualClock, Message, MessageKind, Prompt, Purpose};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{Dialect, Utterance};
-use parlor_ports::store::{Happening, Store, Upkeep};
+use parlor_ports::store::{Happening, Store, StoreAdmin};
 use parlor_sandbox::Scenario;
 use parlor_sandbox::scenario::runtime;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

@@ -5,7 +5,7 @@ use parlor_dialect::registry;
 use parlor_model::world::Schedule;
 use parlor_model::{AccountId, Clock, ManualClock, Mood, Slug, World};
 use parlor_ports::companions::{Companions, Generation, NewCompanion, NewCompanionRun, RunStatus};
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::companions::schedule::ScheduleRole;

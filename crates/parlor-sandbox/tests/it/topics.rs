@@ -7,7 +7,7 @@ use parlor_dialect::registry;
 use parlor_model::world::Topic;
 use parlor_model::{Clock, ManualClock};
 use parlor_ports::companions::TopicStore;
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::companions::schedule::ScheduleRole;

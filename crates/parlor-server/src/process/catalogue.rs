@@ -399,7 +399,7 @@ mod tests {
     use chrono::TimeDelta;
     use parlor_model::ManualClock;
     use parlor_ports::directory::{Directory, Lease, NewBot};
-    use parlor_ports::store::Upkeep;
+    use parlor_ports::store::StoreAdmin;
     use parlor_store_sqlite::{SqliteOptions, SqliteStore};
     use uuid::Uuid;
 

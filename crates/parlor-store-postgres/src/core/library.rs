@@ -9,7 +9,9 @@ use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationId, Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
+use parlor_ports::store::{
+    CONVERSATIONS_SEARCHED, ConversationFilter, ConversationStore, MessageCursor,
+};
 use parlor_ports::stored_enum::StoredEnum;
 use sqlx::{Error, Postgres, QueryBuilder};
 
@@ -66,7 +68,7 @@ WHERE conversation_id = $1 AND id = $2
 ORDER BY position DESC LIMIT 1";
 
 #[async_trait]
-impl Library for PostgresStore {
+impl ConversationStore for PostgresStore {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
         let find = query!(CONVERSATION_SQL, id);
         self.row("can't read a conversation", find, decode).await

@@ -13,7 +13,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::{ServerReport, ServerWarning};
-use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
+use parlor_ports::store::{KEY_LIFE, StoreAdmin, StoreIdentity};
 use parlor_ports::store_size::StoreSize;
 use sqlx::{AssertSqlSafe, Error};
 use std::collections::{BTreeSet, HashSet};
@@ -61,7 +61,7 @@ SELECT coalesce(sum(pg_total_relation_size(oid)), 0)::bigint FROM pg_class
 WHERE relkind = 'r' AND relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'messages'::regclass)";
 
 #[async_trait]
-impl Upkeep for PostgresStore {
+impl StoreAdmin for PostgresStore {
     fn name(&self) -> &'static str {
         "postgres"
     }

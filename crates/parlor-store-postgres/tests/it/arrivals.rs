@@ -8,7 +8,7 @@ use parlor_model::{
     ConversationId, Effects, Envelope, EventId, Guard, Incident, Move, MoveState, MovedBy,
     NameAndSlug, NewMove, NewTravelRun, OutboxRow, RunId, Slug, SystemClock, Traveller,
 };
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_ports::travel::TravelStore;
 use parlor_store_postgres::PostgresStore;
 use std::sync::Arc;

@@ -7,8 +7,8 @@ use parlor_model::{
     Conversation, Effects, Envelope, EventBody, EventId, Guard, MessageKind, OutboxRow, Slug,
 };
 use parlor_ports::store::{
-    AbandonedFilter, CommitOutcome, Library, MessageCursor, OutboxStore, SceneRequest, StepStore,
-    Upkeep,
+    AbandonedFilter, CommitOutcome, ConversationStore, MessageCursor, OutboxStore, SceneRequest,
+    StepStore, StoreAdmin,
 };
 use parlor_store_postgres::PostgresStore;
 use std::sync::Arc;

@@ -3,7 +3,7 @@
 use crate::place::{Place, server_url};
 use parlor_model::SystemClock;
 use parlor_ports::PortError;
-use parlor_ports::store::{StepStore, Upkeep};
+use parlor_ports::store::{StepStore, StoreAdmin};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use std::sync::Arc;
 

@@ -3,7 +3,7 @@
 use crate::fixture::{START, apply, conversation, open, say};
 use crate::place::Place;
 use parlor_ports::recall::Recall;
-use parlor_ports::store::{Changes, Happening, Upkeep};
+use parlor_ports::store::{Changes, Happening, StoreAdmin};
 use parlor_store_postgres::PostgresStore;
 use sqlx::Connection;
 use std::time::Duration;

@@ -11,8 +11,8 @@ use parlor_ports::inspect::Inspection;
 use parlor_ports::page::Cursor;
 use parlor_ports::recall::{Recall, SearchRequest, Sort};
 use parlor_ports::store::{
-    AbandonedFilter, Changes, ConversationFilter, Library, MessageCursor, OutboxStore,
-    SceneRequest, StepStore, Store, Upkeep,
+    AbandonedFilter, Changes, ConversationFilter, ConversationStore, MessageCursor, OutboxStore,
+    SceneRequest, StepStore, Store, StoreAdmin,
 };
 use parlor_store_postgres::PostgresStore;
 use sqlx::{AssertSqlSafe, Connection, PgConnection};

@@ -5,7 +5,7 @@
 
 use crate::fixture::{apply, conversation, message_id, open, say};
 use crate::place::Place;
-use parlor_ports::store::{Library, MessageCursor, Store, Upkeep};
+use parlor_ports::store::{ConversationStore, MessageCursor, Store, StoreAdmin};
 use parlor_store_postgres::PostgresStore;
 use std::sync::Arc;
 
@@ -42,7 +42,7 @@ async fn one_of_several_processes_migrates() {
     for _ in 0..3 {
         stores.push(through("transactions", &place).await);
     }
-    let migrating = stores.iter().map(Upkeep::migrate);
+    let migrating = stores.iter().map(StoreAdmin::migrate);
     for migrated in futures::future::join_all(migrating).await {
         migrated.unwrap();
     }

@@ -2,7 +2,7 @@
 
 use crate::fixture::{conversation, message_id, open, say};
 use parlor_model::SystemClock;
-use parlor_ports::store::{CommitOutcome, Library, MessageCursor, StepStore, Upkeep};
+use parlor_ports::store::{CommitOutcome, ConversationStore, MessageCursor, StepStore, StoreAdmin};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use std::process::Command;
 use std::sync::Arc;

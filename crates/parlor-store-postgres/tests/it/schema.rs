@@ -5,7 +5,7 @@ use crate::place::Place;
 use chrono::{DateTime, Datelike, Months, Utc};
 use parlor_model::{ManualClock, Slug};
 use parlor_ports::companions::{Generation, NewCompanionRun};
-use parlor_ports::store::{Changes, Library, MessageCursor, Upkeep};
+use parlor_ports::store::{Changes, ConversationStore, MessageCursor, StoreAdmin};
 use parlor_store_postgres::PostgresStore;
 use sqlx::PgConnection;
 use std::sync::Arc;

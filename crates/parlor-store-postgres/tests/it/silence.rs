@@ -3,7 +3,7 @@
 use crate::fixture::{conversation, now, open};
 use crate::place::Place;
 use parlor_model::{Slug, SystemClock};
-use parlor_ports::store::{CommitOutcome, StepStore, Upkeep};
+use parlor_ports::store::{CommitOutcome, StepStore, StoreAdmin};
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{AssertSqlSafe, Connection};

@@ -10,7 +10,9 @@ use async_trait::async_trait;
 use parlor_model::{Conversation, ConversationId, Message, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::page::{Cursor, Page};
-use parlor_ports::store::{CONVERSATIONS_SEARCHED, ConversationFilter, Library, MessageCursor};
+use parlor_ports::store::{
+    CONVERSATIONS_SEARCHED, ConversationFilter, ConversationStore, MessageCursor,
+};
 use parlor_ports::stored_enum::StoredEnum;
 use rusqlite::types::Value;
 use rusqlite::{Connection, Params, Row, params_from_iter};
@@ -125,7 +127,7 @@ fn of_participant(conditions: &str, name: usize) -> String {
 }
 
 #[async_trait]
-impl Library for SqliteStore {
+impl ConversationStore for SqliteStore {
     async fn conversation(&self, id: ConversationId) -> PortResult<Option<Conversation>> {
         if let Some(ephemeral) = &self.ephemeral {
             return Ok(ephemeral.conversation(id));

@@ -17,12 +17,12 @@ use chrono::{DateTime, Utc};
 use parlor_model::{Conversation, ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::server::ServerWarning;
-use parlor_ports::store::{KEY_LIFE, StoreIdentity, Upkeep};
+use parlor_ports::store::{KEY_LIFE, StoreAdmin, StoreIdentity};
 use parlor_ports::store_size::StoreSize;
 use std::time::Duration;
 
 #[async_trait]
-impl Upkeep for SqliteStore {
+impl StoreAdmin for SqliteStore {
     fn hurry(&self) {
         self.writer.hurry();
     }

@@ -4,7 +4,7 @@ use super::*;
 use crate::{SqliteOptions, SqliteStore};
 use parlor_model::{Dice, ManualClock, SystemClock};
 use parlor_ports::sessions::Sessions;
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use std::sync::Arc;
 use tempfile::TempDir;
 use uuid::Uuid;

@@ -275,8 +275,8 @@ macro_rules! store_conformance {
     };
 }
 
-/// The rules that also hold for a store that doesn't keep lines ([`parlor_ports::store::Upkeep::keeps_lines`]). Used
-/// like [`store_conformance!`], which has all the rules.
+/// The rules that also hold for a store that doesn't keep lines ([`parlor_ports::store::StoreAdmin::keeps_lines`]).
+/// Used like [`store_conformance!`], which has all the rules.
 #[macro_export]
 macro_rules! store_passing_conformance {
     ($make:path) => {

@@ -12,7 +12,7 @@ use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Character, ManualClock, MoveState, World};
-use parlor_ports::store::{Change, Happening, Store, Upkeep};
+use parlor_ports::store::{Change, Happening, Store, StoreAdmin};
 use parlor_server::config::Config;
 use parlor_server::early_end::EarlyEnd;
 use parlor_server::process::{models, recording, wiring};

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, bail};
 use parlor_model::{SystemClock, container};
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_store_postgres::{PostgresOptions, PostgresStore};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};

@@ -6,7 +6,7 @@ use parlor_engine::Engine;
 use parlor_model::{
     Clock, Conversation, ConversationStatus, Effects, Envelope, MessageKind, OutboxRow, World,
 };
-use parlor_ports::store::{ConversationFilter, Library, MessageCursor, Store};
+use parlor_ports::store::{ConversationFilter, ConversationStore, MessageCursor, Store};
 use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
@@ -96,7 +96,7 @@ async fn root_id(store: &dyn Store, conversation: &Conversation) -> anyhow::Resu
     for _ in 0..PARENTS_MAX {
         let Some(above) = parent else { break };
         id = above;
-        parent = Library::conversation(store, above)
+        parent = ConversationStore::conversation(store, above)
             .await?
             .and_then(|above| above.parent_id);
     }

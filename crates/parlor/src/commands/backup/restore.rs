@@ -8,7 +8,7 @@ use anyhow::{Context, anyhow, bail, ensure};
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock, private};
 use parlor_ports::presence::{BEAT_EVERY, Presence};
-use parlor_ports::store::Upkeep;
+use parlor_ports::store::StoreAdmin;
 use parlor_server::config::{Settings, redact};
 use parlor_server::data_dir;
 use parlor_server::process::resolve;
