@@ -171,7 +171,7 @@ pub trait AccountStore: Send + Sync {
     /// Sets a person's display name. Returns false if there is no such account.
     async fn set_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
-    /// Sets a name that comes from elsewhere, unless [`Self::set_name`] has set one. Returns whether it did.
+    /// Sets a name that comes from another source, unless [`Self::set_name`] has set one. Returns whether it was set.
     async fn suggest_name(&self, id: AccountId, name: &str) -> PortResult<bool>;
 
     /// Sets whether what a person says may be passed on as gossip. Returns false if there is no such account.
@@ -218,7 +218,7 @@ pub trait AccountStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<bool>;
 
-    /// Lets a grant last at least until then, even if it has expired. Returns false if there is no such grant.
+    /// Extends a grant to at least `until`, even if it has expired. Returns false if there is no such grant.
     async fn extend_grant(&self, id: Uuid, until: DateTime<Utc>) -> PortResult<bool>;
 
     /// Changes the secret of a refresh grant from `old` to `new`. Of concurrent calls with the same old secret, one

@@ -1,7 +1,9 @@
-//! The archive port: takes a world's own life out of the store, for good or into an archive, and puts it back.
+//! The archive port: removes what a world's characters did among themselves from the store, either permanently or into
+//! an archive, and restores it.
 //!
-//! It goes item by item, each with all that belongs to it, so a process may die between any two calls and several may
-//! make them at once. State stays: who is where, counts, feeds, and the positions that were given out.
+//! Items are processed one by one, each together with its dependent rows, so a process may die between any two calls,
+//! and several processes may make calls at once. Current state is never removed: who is where, counts, feeds, and the
+//! positions that were already assigned.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -32,19 +34,19 @@ impl Month {
         counts
     }
 
-    /// What to tell somebody who asks for `what`, which is in this month's archive.
+    /// The message for somebody who requests `what`, which is in this month's archive.
     pub fn archive_notice(self, what: impl fmt::Display) -> String {
         format!(
             "{what} was archived with {self}: `parlor archive --restore messages-{self}.jsonl.gz` puts it back"
         )
     }
 
-    /// Its first moment.
+    /// The first instant of the month.
     pub fn begins(self) -> DateTime<Utc> {
         self.0.and_time(chrono::NaiveTime::MIN).and_utc()
     }
 
-    /// The first moment after it.
+    /// The first instant after the month.
     pub fn ends(self) -> DateTime<Utc> {
         self.next().begins()
     }
@@ -62,7 +64,7 @@ impl fmt::Display for Month {
     }
 }
 
-/// Not `YYYY-MM`.
+/// The error for a text that is not of the form `YYYY-MM`.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("not a month such as 2026-01")]
 pub struct NoMonth;
@@ -80,11 +82,13 @@ impl FromStr for Month {
 pub enum HistoryKind {
     /// Entries of the log of changes that are not messages.
     Happenings,
-    /// With their messages. One stays while it or a side thread of it goes on, or the outbox has something for it.
+    /// Conversations with their messages. A conversation is kept while it or one of its side threads is active, or
+    /// while the outbox has a row for it.
     Conversations,
-    /// With their messages and likes.
+    /// Posts with their messages and likes.
     Posts,
-    /// Of the current run, those in transit stay, and the starts of groups, which keep a group from going on twice.
+    /// Two kinds of move in the current run are kept: those in transit, and the starts of groups, which prevent a group
+    /// from continuing twice.
     Moves,
 }
 
@@ -106,13 +110,13 @@ impl HistoryKind {
         }
     }
 
-    /// True if people ask for one by its id, so that the id of an archived one is remembered.
+    /// True if people request such items by id, so that the id of an archived item is remembered.
     pub fn is_asked_by_id(self) -> bool {
         matches!(self, Self::Conversations | Self::Posts)
     }
 }
 
-/// Selects what is over, and has no message from `before` on.
+/// Selects the items that have ended and have no message at or after `before`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HistoryFilter {
     pub world: Slug,
@@ -123,15 +127,15 @@ pub struct HistoryFilter {
 /// One conversation, post, move or happening, as the store keeps it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HistoryItem {
-    /// Decides its month.
+    /// The time that determines its month.
     pub at: DateTime<Utc>,
-    /// The store's own.
+    /// A key that only the store interprets.
     pub key: String,
-    /// A JSON object in one line: its rows by table.
+    /// Its rows, grouped by table, as a JSON object on one line.
     pub rows: String,
 }
 
-/// What becomes of items.
+/// What is done with history items.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum HistoryChange {
     Expired,
@@ -140,12 +144,12 @@ pub enum HistoryChange {
 }
 
 impl HistoryChange {
-    /// What each adds to the number of items that are out of the store.
+    /// How much each item adds to the number of items that have been removed from the store.
     pub fn removed(self) -> i64 {
         if self == Self::Restored { -1 } else { 1 }
     }
 
-    /// What each adds to the number of those that are in archives.
+    /// How much each item adds to the number of items that are in archives.
     pub fn archived(self) -> i64 {
         if self == Self::Expired {
             0
@@ -155,7 +159,7 @@ impl HistoryChange {
     }
 }
 
-/// Each call is one transaction, which also keeps the word index in step.
+/// Removes and restores history. Each call is one transaction, which also updates the word index.
 #[async_trait]
 #[delegable]
 pub trait Archive: Send + Sync {
@@ -173,7 +177,8 @@ pub trait Archive: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<HistoryItem>>;
 
-    /// Deletes those of these items that are still exactly as [`Self::history`] gave them, and returns how many.
+    /// Deletes the given items if they are unchanged since [`Self::history`] returned them. Returns how many were
+    /// deleted.
     async fn remove_archived(
         &self,
         world: &Slug,
@@ -181,7 +186,7 @@ pub trait Archive: Send + Sync {
         items: &[HistoryItem],
     ) -> PortResult<usize>;
 
-    /// Puts items back in their old positions, and returns how many. Leaves out those that are there, and those of
+    /// Restores items to their old positions, and returns how many. Skips items that already exist, and those of
     /// deleted accounts.
     ///
     /// # Errors
@@ -193,14 +198,15 @@ pub trait Archive: Send + Sync {
         items: &[HistoryItem],
     ) -> PortResult<usize>;
 
-    /// Puts back lines of an archive of the first form, which has only messages, and returns how many were missing.
+    /// Restores lines from an archive in the original format, which has only messages. Returns how many were missing
+    /// from the store.
     ///
     /// # Errors
     /// Terminal if the rows come from another kind of store.
     async fn restore_messages(&self, month: Month, rows: &[String]) -> PortResult<u64>;
 
-    /// Frees the room that removed items still take, in short transactions of its own. After an archive, SQLite's file
-    /// shrinks too; what has expired makes room for what comes.
+    /// Frees the space that removed items still occupy, in separate short transactions. After archiving, SQLite's file
+    /// also shrinks; after expiry, the space is reused for new data.
     async fn reclaim_space(&self, after: HistoryChange) -> PortResult<()>;
 }
 
@@ -209,7 +215,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_month_has_a_name_and_two_ends() {
+    fn a_month_is_parsed_and_has_a_start_and_an_end() {
         let month: Month = "2025-12".parse().unwrap();
         assert_eq!(month.to_string(), "2025-12");
         assert_eq!(month.begins().to_rfc3339(), "2025-12-01T00:00:00+00:00");

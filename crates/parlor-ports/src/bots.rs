@@ -144,7 +144,7 @@ pub enum BotRequest {
         after: Option<String>,
         limit: Option<u32>,
     },
-    /// What is being talked about?
+    /// Lists the words that are trending.
     Trends {
         /// How many words at most.
         limit: Option<u32>,
@@ -286,9 +286,9 @@ pub struct BotRegistration {
     pub key: String,
     /// What is said to the bot comes here.
     pub inbox: String,
-    /// Where requests go on the bus: an exchange (on a bus that has some) ..
+    /// The exchange to which requests are sent, if the bus has exchanges.
     pub exchange: String,
-    /// .. and a routing key, which is also the name of the queue or topic.
+    /// The routing key for requests, which is also the name of the queue or topic.
     pub directory: String,
     /// The bot is removed after this many seconds of silence.
     pub lease_seconds: u32,
@@ -365,11 +365,11 @@ impl From<Page<Post>> for BotReply {
 #[serde(tag = "type", rename = "error")]
 #[error("{detail}")]
 pub struct BotError {
-    /// For programs.
+    /// A code for programs to match on.
     pub code: &'static str,
     /// For people: what is wrong and how to fix it.
     pub detail: String,
-    /// It may work later.
+    /// True if a retry may succeed.
     pub retryable: bool,
 }
 

@@ -27,15 +27,15 @@ pub enum BundledWorldError {
     Refused(String),
 }
 
-/// Opens and closes bundled worlds. Both are idempotent, and last over a restart.
+/// Opens and closes bundled worlds. Both operations are idempotent and persist across restarts.
 #[async_trait]
 pub trait BundledWorlds: Send + Sync {
-    /// All of them, by name.
+    /// All bundled worlds, ordered by name.
     async fn list(&self) -> Vec<(Arc<World>, BundledState)>;
 
     /// When this returns, the world is among the process's worlds and its roles run.
     async fn open(&self, name: &str) -> Result<(), BundledWorldError>;
 
-    /// Ends a world's roles. What it has stored stays, and what is on its way waits until it is opened again.
+    /// Stops a world's roles. Its stored data is kept, and its messages in transit wait until it is opened again.
     async fn close(&self, name: &str) -> Result<(), BundledWorldError>;
 }

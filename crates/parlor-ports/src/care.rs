@@ -1,4 +1,4 @@
-//! The stretch of care that each person is in ([`parlor_model::care`]). Part of the store.
+//! Each person's current stretch of care ([`parlor_model::care`]). Part of the store.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -8,13 +8,13 @@ use parlor_model::ConversationId;
 use parlor_model::care::CareStretch;
 use uuid::Uuid;
 
-/// Among how many of a talk's latest lines the beginning of a sentence is looked for.
+/// How many of a talk's latest lines are searched for the beginning of a sentence.
 pub const SENTENCE_LINES_MAX: u32 = 8;
 
-/// What a person's next line follows.
+/// The context in which a person's next line is assessed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct CareContext {
-    /// It may have run out.
+    /// The person's stretch of care, which may have expired.
     pub stretch: Option<CareStretch>,
     /// What they said among the talk's latest [`SENTENCE_LINES_MAX`] lines, newest first.
     pub earlier: Vec<String>,
@@ -23,10 +23,12 @@ pub struct CareContext {
 #[async_trait]
 #[delegable]
 pub trait CareStretches: Send + Sync {
-    /// One query, since every line of a person waits for it. `talk` is a room, or a chat of theirs.
+    /// Reads the context in one query, because every line of a person waits for it. `talk` is a room, or one of their
+    /// chats.
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext>;
 
-    /// Replaces or ends a person's stretch, on disk when it returns, and removes everybody's that ran out before `now`.
+    /// Replaces or ends a person's stretch, and removes all stretches that expired before `now`. The change is on disk
+    /// when this returns.
     async fn keep_stretch(
         &self,
         account: Uuid,

@@ -65,6 +65,7 @@ impl CatalogueEntry {
             let mib = limits::JSON_BYTES_MAX >> 20;
             return Err(format!("its JSON has more than {mib} MiB: shorten it"));
         }
+
         let own = card.own();
         Ok(Self {
             world: world.name.clone(),
@@ -264,6 +265,7 @@ impl PutContext {
         let kept = before.filter(|before| entry.is_apart || !before.is_apart);
         let keeps_name = kept.is_some_and(|before| lower(&before.name) == lower(&entry.name));
         let keeps_address = kept.is_some_and(|before| before.address == entry.address);
+
         match (over, before) {
             (ReplacePolicy::Version(version), _) if before.map(|b| b.version) != Some(version) => {
                 return PutResult::NoAccount;
@@ -276,6 +278,7 @@ impl PutContext {
             }
             _ => {}
         }
+
         if let (Some(namesake), false) = (self.namesake, keeps_name) {
             return PutResult::NameTaken(namesake);
         }
@@ -283,18 +286,24 @@ impl PutContext {
         if (is_new && before.is_some()) || (self.neighbour.is_some() && !keeps_address) {
             return PutResult::SlugTaken;
         }
-        let mut was = before.map(|before| before.amount).unwrap_or_default();
+
+        let mut old_size = before.map(|before| before.amount).unwrap_or_default();
         // An existing character can be hidden even at the quota: "unlisted" is longer than "public".
-        was.card_bytes += HIDING_BYTES;
-        let is = CatalogueSize {
+        old_size.card_bytes += HIDING_BYTES;
+        let new_size = CatalogueSize {
             characters: 1,
             card_bytes: entry.card.len() as u64,
             picture_bytes: entry.picture.as_ref().map_or(0, Vec::len) as u64,
         };
-        let mut full = WORLD_MAX.fullness("a world's catalogue", self.others, was, is);
+
+        let mut full =
+            WORLD_MAX.limit_exceeded("a world's catalogue", self.others, old_size, new_size);
         if requester == Requester::Owner {
-            full = full.or_else(|| ACCOUNT_MAX.fullness("an account", self.theirs, was, is));
+            full = full.or_else(|| {
+                ACCOUNT_MAX.limit_exceeded("an account", self.theirs, old_size, new_size)
+            });
         }
+
         match (full, before) {
             (Some(why), _) => PutResult::Full(why),
             (None, Some(_)) => PutResult::Replaced,
@@ -304,9 +313,17 @@ impl PutContext {
 }
 
 impl CatalogueSize {
-    /// If growing from `was` to `is` would exceed these limits alongside `others`, says why.
-    fn fullness(self, whose: &str, others: Self, was: Self, is: Self) -> Option<String> {
-        let is_over = |of: fn(Self) -> u64| of(is) > of(was) && of(others) + of(is) > of(self);
+    /// If growing from `old_size` to `new_size` would exceed these limits alongside `others`, says why.
+    fn limit_exceeded(
+        self,
+        whose: &str,
+        others: Self,
+        old_size: Self,
+        new_size: Self,
+    ) -> Option<String> {
+        let is_over = |of: fn(Self) -> u64| {
+            of(new_size) > of(old_size) && of(others) + of(new_size) > of(self)
+        };
         let most = if is_over(|amount| amount.characters) {
             format!("{} characters", self.characters)
         } else if is_over(|amount| amount.card_bytes) {

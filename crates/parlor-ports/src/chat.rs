@@ -100,7 +100,7 @@ pub enum ChatError {
     /// The command is not possible for this line; the sentence says why.
     #[error("{0}")]
     Impossible(&'static str),
-    /// An empty line asks a character to go on.
+    /// An empty line asks a character to continue, but the session has no lines yet.
     #[error(
         "'content' must not be blank while there is no line to go on from: say something first"
     )]
@@ -190,7 +190,7 @@ pub enum SessionPush {
     Notice(ConversationId, SessionNotice),
     /// It was deleted, or has become a room.
     Gone(ConversationId),
-    /// News of a room's turn, for the process that waits for it at this address.
+    /// Progress of a room's turn, for the process at this address that is waiting for it.
     Turn(ConversationId, TurnNews),
 }
 

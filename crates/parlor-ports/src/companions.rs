@@ -278,7 +278,8 @@ pub fn companion_id(world: &Slug, owner: AccountId, number: u8) -> Uuid {
 }
 
 impl Attempt {
-    /// What comes of it, given the owner's coins and the runaway's attempts as a store has them, if it does.
+    /// The outcome of the attempt, given the owner's coins and the runaway's number of attempts. Each is `None` if the
+    /// store has no such record.
     pub fn outcome(&self, coins: Option<u64>, attempts: Option<u32>) -> AttemptOutcome {
         let (Some(coins), Some(attempts)) = (coins, attempts) else {
             return AttemptOutcome::Unknown;
@@ -289,6 +290,7 @@ impl Attempt {
         let Some(left) = coins.checked_sub(self.price.into()) else {
             return AttemptOutcome::TooFewCoins(coins);
         };
+
         AttemptOutcome::Made(RecoveryRecord {
             companion: self.companion,
             success: self.succeeds,

@@ -45,9 +45,9 @@ pub struct CompletionRequest {
     pub seed: Option<u64>,
     /// The account whose budget pays for it.
     pub payer: Option<Uuid>,
-    /// What the request itself asks of a model. A scripted line keeps to its length too.
+    /// The request's own sampling parameters. Its length limit also applies to a scripted line.
     pub sampling: Sampling,
-    /// Set if a program asks, and brings the talk with it.
+    /// Set if the requester is a program that supplies the talk itself.
     pub client: Option<Arc<ClientParts>>,
 }
 
@@ -59,7 +59,7 @@ pub struct CharacterAnswer {
     pub ending: AnswerEnding,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
-    /// As the provider reports them; an estimate if none does.
+    /// The token counts that the provider reports, or an estimate if it reports none.
     pub tokens: TokenCount,
     /// Where to get help, if the model has noticed a danger that no phrase matched.
     pub help: Option<String>,
@@ -70,7 +70,7 @@ pub struct CharacterAnswer {
 pub enum AnswerEnding {
     #[default]
     Complete,
-    /// It reached a limit of length.
+    /// It reached a length limit.
     Cut,
     /// A content filter withheld the model's reply.
     Filtered,
@@ -84,7 +84,7 @@ pub enum CompletionError {
     /// Too many concurrent requests; worth retrying soon.
     #[error("too many requests at the same time: try again in a moment")]
     Busy,
-    /// Tools or a format are required of a character that no model speaks for.
+    /// The request requires tools or a response format, but the character has no language model.
     #[error("'{0}' speaks from a script, without a language model")]
     NoModel(Slug),
     /// The dialect could not produce a line.

@@ -60,12 +60,13 @@ impl DecisionRequest {
                 Value::String(name) => allowed.contains(name),
                 _ => false,
             };
-            let stands = match decision.pointer(&pointer) {
+
+            let is_valid = match decision.pointer(&pointer) {
                 None => true,
                 Some(Value::Array(list)) => list.iter().all(is_allowed),
                 Some(value) => is_allowed(value),
             };
-            if stands {
+            if is_valid {
                 Ok(())
             } else {
                 Err(format!("{pointer} must be one of: {}", allowed.join(", ")))
@@ -109,7 +110,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn only_takes_who_is_there() {
+    fn only_accepts_the_allowed_names_and_missing_values() {
         let question =
             DecisionRequest::new("move", "", "", json!({})).only("/to", vec!["Ross".into()]);
         let check = |decision: Value| question.checks[0](&decision);

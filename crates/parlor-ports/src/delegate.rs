@@ -1,16 +1,16 @@
-//! Handing a whole port to another type.
+//! Delegation of a whole port to another type.
 
-/// Whoever implements `Delegate<dyn Port>` implements `Port`, if that is marked `#[delegable]`: every call goes to the
-/// delegate. This is how both stores get the queries of `parlor-store-sql`.
+/// A type that implements `Delegate<dyn Port>` also implements `Port`, provided that the port is marked `#[delegable]`:
+/// every call is forwarded to the delegate. This is how both stores get the queries of `parlor-store-sql`.
 pub trait Delegate<Port: ?Sized> {
     type To: ?Sized + 'static;
 
     fn delegate(&self) -> &Self::To;
 
-    /// Is asked before each call that can fail, so that a wrapper can make it fail.
+    /// Called before each fallible method, so that a wrapper can make it fail.
     ///
     /// # Errors
-    /// What the call returns instead of going to the delegate.
+    /// The error that the method returns instead of calling the delegate.
     fn admit(&self, _method: &'static str) -> crate::PortResult<()> {
         Ok(())
     }

@@ -1,4 +1,4 @@
-//! The dialect port: a prompt in, words out. The only slow and unreliable part of a step.
+//! The dialect port, which turns a prompt into words. It is the only slow and unreliable part of a step.
 
 use crate::error::PortResult;
 use async_trait::async_trait;
@@ -34,8 +34,8 @@ pub trait Dialect: Send + Sync {
         None
     }
 
-    /// False if its words depend neither on the speaker's mood and bond nor on the sentiment of lines. The caller
-    /// need not work them out then.
+    /// False if its words depend neither on the speaker's mood and bond nor on the sentiment of lines. In that case the
+    /// caller need not compute them.
     fn shows_feelings(&self) -> bool {
         true
     }
@@ -45,14 +45,14 @@ pub trait Dialect: Send + Sync {
         false
     }
 
-    /// True if a scripted dialect answers this line from what the person has told before. Only then is it given
-    /// memories, so most of its answers ask no store.
+    /// True if a scripted dialect answers this line from what the person has said before. It is given memories only in
+    /// that case, so most of its answers need no store query.
     fn needs_memories(&self, _speaker: &Character, _line: &str) -> bool {
         false
     }
 
     /// False if a scripted dialect can't tell what the latest line of `person` in the prompt means. That line may be
-    /// grave, so no banter should follow it.
+    /// serious, so no banter should follow it.
     fn understands(&self, _prompt: &Prompt, _person: &Name) -> bool {
         true
     }
@@ -85,26 +85,26 @@ pub struct PersonaOverflow {
     pub tokens_max: usize,
 }
 
-/// What a prompt has room for.
+/// How much room a prompt has for lines and memories.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct MemoryRoom {
     /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
     pub lines_out_of_sight: usize,
-    /// The tokens that are left for memories, and how many of them for those that change from line to line.
+    /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.
     pub tokens: usize,
     pub relevant_tokens: usize,
 }
 
-/// A model that turns texts into directions, which are close if the texts mean the same.
+/// A model that turns texts into vectors, which are close to each other if the texts mean the same.
 #[async_trait]
 pub trait Embedder: Send + Sync {
     /// Provider and model.
     fn name(&self) -> &str;
 
-    /// One for each text, all with the same dimensions. The call counts for its world, and for `payer`.
+    /// Returns one embedding per text, all with the same dimensions. The usage is charged to the world and to `payer`.
     ///
     /// # Errors
-    /// Terminal if the provider refuses these texts, and may take others.
+    /// Terminal if the provider rejects these texts, though it may accept others.
     async fn embed(&self, texts: &[String], payer: Option<Uuid>) -> PortResult<Vec<Embedding>>;
 }
 
@@ -113,7 +113,7 @@ pub trait Embedder: Send + Sync {
 pub enum MeaningQuestion<'a> {
     /// Does this line of a person say that somebody is in real danger?
     Danger { line: &'a str },
-    /// Has a character told this fact with its reply to that line?
+    /// Did the character reveal `fact` in its `reply` to `line`?
     Telling {
         fact: &'a str,
         line: &'a str,
@@ -127,7 +127,7 @@ pub trait ChatModel: Send + Sync {
     /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom;
 
-    /// Which of [`parlor_model::prompt::PromptMemories::relevant`] it gets to read, best first.
+    /// The entries of [`parlor_model::prompt::PromptMemories::relevant`] that the model will be shown, best first.
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey>;
 
     /// The model that embeds lines for recall, if the operator names one.
@@ -141,7 +141,7 @@ pub trait ChatModel: Send + Sync {
         lines.len()
     }
 
-    /// Asks the speaker's model for a yes or a no, at the cost of the prompt's payer. `None` if it gives neither.
+    /// Asks the speaker's model a yes-or-no question, charged to the prompt's payer. `None` if it answers neither.
     async fn confirms(&self, _prompt: &Prompt, _question: MeaningQuestion<'_>) -> Option<bool> {
         None
     }
@@ -168,7 +168,7 @@ pub struct PhraseRequest<'a> {
     pub like: Option<&'a str>,
 }
 
-/// Phrases lines that are already decided, a million of them in seconds. Pure.
+/// Phrases lines that are already decided. It is pure, and fast enough for a million lines in seconds.
 pub trait Phrasing: Send + Sync {
     /// Puts a line into words, and also returns the number of the saying it used. Avoids those in `used` if another
     /// one fits.

@@ -1,4 +1,4 @@
-//! One error for all ports: try again later, or never.
+//! The error type of all ports, which says whether a call is worth retrying.
 
 use parlor_model::AnswerState;
 use std::fmt;
@@ -17,12 +17,12 @@ pub struct PortError {
     message: String,
 }
 
-/// Why a language model gave no answer, where the reason lies in what a client asked of it.
+/// Why a language model gave no answer, in cases where the client's request is the cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ModelObjection {
-    /// What may not be left out does not fit into the context.
+    /// The required parts of the prompt do not fit into the context.
     TooLong,
-    /// The provider refuses the tools or the format, or the model did not keep to them.
+    /// The provider rejects the tools or the format, or the model did not follow them.
     Form,
     /// A content filter withheld the reply.
     Filtered,

@@ -12,21 +12,21 @@ pub enum FactPosting {
     Posted,
     /// The world has or had a fact with this id. Nothing changed.
     Duplicate,
-    /// The world has as many as it may. Nothing changed.
+    /// The world has reached its limit of facts. Nothing changed.
     Full,
 }
 
 /// The latest thing that happened to a fact.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FactChange {
-    /// Grows with each of a world's changes. Whoever sees one sees all before it.
+    /// Increases with each change in a world. A reader that sees a change also sees all earlier ones.
     pub revision: u64,
     pub id: FactId,
     /// `None` if it was withdrawn.
     pub fact: Option<PostedFact>,
 }
 
-/// A change is on disk when its call returns.
+/// Stores posted facts. A change is on disk when its call returns.
 #[async_trait]
 #[delegable]
 pub trait FactStore: Send + Sync {
@@ -37,10 +37,10 @@ pub trait FactStore: Send + Sync {
         facts_max: u32,
     ) -> PortResult<FactPosting>;
 
-    /// Keeps only its id. Returns false if the world never had it.
+    /// Withdraws a fact, keeping only its id. Returns false if the world never had it.
     async fn withdraw_fact(&self, world: &Slug, id: FactId) -> PortResult<bool>;
 
-    /// Oldest first.
+    /// Up to `limit` changes after the revision `after`, oldest first.
     async fn fact_changes(
         &self,
         world: &Slug,
@@ -48,9 +48,11 @@ pub trait FactStore: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<FactChange>>;
 
-    /// From all of a person's chats and rooms in a world, in any order, whether or not they heard them.
+    /// The lines with a telling or an accusation in all of a person's talks in a world, in any order, whether or not
+    /// the person heard them.
     async fn case_lines(&self, world: &Slug, person: Uuid) -> PortResult<Vec<CaseLine>>;
 }
 
-/// A process may miss a change for this long. Whoever makes one waits as long before they say that it is made.
+/// How long a process may be unaware of a change. The process that makes a change waits this long before it reports
+/// success.
 pub const FACTS_FRESH_FOR: std::time::Duration = std::time::Duration::from_millis(10);

@@ -24,7 +24,7 @@ pub struct FaultSwitches {
 }
 
 impl FaultSwitches {
-    /// All off.
+    /// Creates the switches with all faults off.
     pub fn new(clock: Arc<dyn Clock>) -> Self {
         Self {
             clock,
@@ -63,7 +63,8 @@ impl FaultSwitches {
         self.with_current(kind, |period| Some(period.fault))
     }
 
-    /// The fault of this kind, if it hits the next message. No dice: a share of 0.25 hits every fourth one.
+    /// The fault of this kind, if it hits the next message. This is not random: a share of 0.25 hits every fourth
+    /// message.
     pub fn hits(&self, kind: FaultKind) -> Option<InjectedFault> {
         self.with_current(kind, |period| {
             period.owed += period.fault.share.unwrap_or(1.0);

@@ -8,9 +8,9 @@ use parlor_macros::delegable;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct KnownIssuer {
-    /// Without a slash at its end.
+    /// The address, without a trailing slash.
     pub url: String,
-    /// The address whose tokens now open this issuer's accounts.
+    /// The address whose tokens now give access to this issuer's accounts.
     pub moved_to: Option<String>,
 }
 
@@ -23,7 +23,8 @@ pub trait IssuerStore: Send + Sync {
     /// Does nothing if the address is known.
     async fn add_issuer(&self, url: &str) -> PortResult<()>;
 
-    /// Lets the tokens of `to` open the accounts of `from`, and those of the addresses that were linked to `from`.
+    /// Gives the tokens of `to` access to the accounts of `from`, and to those of the addresses that were linked to
+    /// `from`.
     async fn relink_issuer(&self, from: &str, to: &str) -> PortResult<()>;
 
     /// Forgets an address and its link, but deletes no account. Returns false if it is unknown.

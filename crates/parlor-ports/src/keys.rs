@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_read_as_it_was_made_and_nothing_else_is() {
+    fn a_generated_key_is_parsed_and_malformed_keys_are_rejected() {
         let text = key(0xa7).reveal().to_owned();
         assert_eq!(ApiKey::parse(&text).unwrap().prefix(), "pk-a7a7a7a7");
         for wrong in ["", "pk-", "pk-a7a7a7a7", "sk-a7a7a7a7-00", &text[1..]] {
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_same_key_matches_and_neither_is_shown() {
+    fn digests_match_only_for_the_same_key_and_debug_output_hides_secrets() {
         assert!(key(1).digest().matches(&key(1).digest()));
         assert!(!key(1).digest().matches(&key(2).digest()));
         let shown = format!("{:?} {:?}", key(0xa7), key(0xa7).digest());

@@ -1,9 +1,9 @@
-//! What Parlor needs from the outside, as object-safe traits: a [`bus::Bus`] that carries
-//! envelopes, a [`store::Store`] that keeps conversations, a [`cache::Cache`] that may forget, and a
-//! [`dialect::Dialect`] that finds words. Adapters implement them, roles and the gateway use them, only `parlor-server` names an adapter.
+//! What Parlor needs from the outside, as object-safe traits: a [`bus::Bus`] that carries envelopes, a [`store::Store`]
+//! that keeps conversations, a [`cache::Cache`] that may lose data, and a [`dialect::Dialect`] that generates text.
+//! Adapters implement them, and the roles and the gateway use them. Only `parlor-server` names an adapter.
 //!
-//! Every method says what it promises about order, durability and repetition; `parlor-testkit` holds one
-//! conformance suite per trait, and every adapter runs it whole.
+//! Every method says what it promises about order, durability and repetition. `parlor-testkit` holds one conformance
+//! suite per trait, and every adapter runs all of it.
 //!
 //! # Errors
 //! Every call to a store, bus or cache fails with a retryable [`PortError`] while that is unavailable. A write that

@@ -80,7 +80,7 @@ impl PersonMemory {
     }
 }
 
-/// Which lines of a room a character draws on.
+/// Selects the lines of a room that a character draws on.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeardLineFilter {
     pub room: ConversationId,
@@ -90,7 +90,7 @@ pub struct HeardLineFilter {
     pub listeners: Vec<SeatNumber>,
     /// Gossip is left out unless it originates from one of these people.
     pub gossip_about: Vec<Uuid>,
-    /// With a smaller order than this.
+    /// Only lines with a smaller order than this.
     pub before: u32,
     pub lines_max: u32,
     /// No older line is read once the texts have this many bytes.
@@ -124,7 +124,7 @@ pub trait Memories: Send + Sync {
         erase: bool,
     ) -> PortResult<bool>;
 
-    /// For those of `people` whom a character has a memory of: its [`PersonMemory::since`]. In any order.
+    /// The [`PersonMemory::since`] of each of `people` whom the character has a memory of, in any order.
     async fn forgotten_until(
         &self,
         world: &Slug,
@@ -143,7 +143,7 @@ pub trait Memories: Send + Sync {
     /// The name of a person's time zone: the one that they set, or else that of one of their check-ins.
     async fn zone(&self, person: Uuid) -> PortResult<Option<String>>;
 
-    /// `None` takes it back. Does nothing if the account is gone.
+    /// Sets a person's time zone, or clears it with `None`. Does nothing if the account is gone.
     async fn set_zone(&self, person: Uuid, zone: Option<&str>) -> PortResult<()>;
 
     /// The characters of all rooms of which a person is or was a member, each once and with its world. In any order.

@@ -6,13 +6,13 @@ use parlor_model::{Slug, World};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Where a provider is, and how to get in. It has no `Debug`, because it holds a key.
+/// A provider's address and credentials. It has no `Debug`, because it holds a key.
 pub struct ProviderAccess {
     /// `gemini`, `openai`, `anthropic` or `ollama`.
     pub provider: String,
-    /// `None` for the provider's own address.
+    /// `None` selects the provider's default address.
     pub address: Option<String>,
-    /// `None` for the key that the server already has for this very address, if it has one.
+    /// `None` selects the key that the server already has for exactly this address, if it has one.
     pub key: Option<String>,
 }
 
@@ -22,7 +22,7 @@ pub struct DefaultModel {
     pub provider: String,
     /// Its name, as the provider knows it.
     pub name: String,
-    /// `None` at the provider's own address.
+    /// `None` if it is at the provider's default address.
     pub address: Option<String>,
 }
 
@@ -44,7 +44,7 @@ pub struct ModelStatus {
 /// Why no model can be connected to this server while it runs.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectObstacle {
-    /// The setting `llm` is given, at this place: a flag, a variable or a file.
+    /// The setting `llm` is set; holds its source, which is a flag, a variable or a file.
     #[error(
         "the model is chosen by {0}, which wins: change it there, or start the server without it"
     )]
@@ -61,7 +61,7 @@ pub enum ConnectObstacle {
     Recording,
 }
 
-/// Why a request failed. Nothing has changed then. No message contains a key.
+/// Why a request failed. A failed request changes nothing. No message contains a key.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ConnectError {
     #[error(transparent)]
@@ -85,7 +85,7 @@ pub enum ConnectError {
 /// A program on this machine that serves models.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LocalProvider {
-    /// What people call it: `LM Studio`.
+    /// Its display name, such as `LM Studio`.
     pub title: String,
     /// The API that it speaks.
     pub provider: String,
@@ -114,17 +114,17 @@ pub fn takes_model(world: &World) -> bool {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OwnLifeMode {
     Scripted,
-    /// It does, but watching begins nothing that costs.
+    /// It uses the model, but watching the world starts no model calls.
     AsStarted,
     Model,
 }
 
-/// A world's own life, and what it takes with a model.
+/// How a world's own life runs, and how many calls it needs with a model.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct OwnLife {
     pub mode: OwnLifeMode,
     pub can_switch: bool,
-    /// An estimate for a quick model. `None` where a schedule decides.
+    /// An estimate that assumes a fast model. `None` if a schedule determines the number.
     pub calls_per_hour: Option<u64>,
     pub calls_per_day_max: Option<u64>,
 }
@@ -138,10 +138,10 @@ pub trait ModelConnector: Send + Sync {
     /// The world's own life at this `pace`; `None` if it has none, or no model for it.
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife>;
 
-    /// Lets a world's own life use the model, or not. That holds across restarts, until the model is changed.
+    /// Sets whether a world's own life uses the model. The choice persists across restarts, until the model is changed.
     async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError>;
 
-    /// Asks no provider.
+    /// The current status. Makes no request to a provider.
     fn status(&self) -> ModelStatus;
 
     /// Looks for programs on this machine that serve models. Sends no key.
@@ -153,8 +153,8 @@ pub trait ModelConnector: Send + Sync {
     /// Asks a model for one word, which costs a few tokens. Changes nothing.
     async fn test(&self, access: &ProviderAccess, model: &str) -> Result<ModelTrial, ConnectError>;
 
-    /// Tests a model and, if it answers, keeps the choice across restarts and has it answer people from their next
-    /// line on. The worlds' own life becomes scripted.
+    /// Tests a model and, if it answers, uses it to answer people from their next line on. The choice persists across
+    /// restarts. The worlds' own life becomes scripted.
     async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError>;
 
     /// Forgets the connected model and its key, if there is one. The settings alone decide again.

@@ -1,4 +1,4 @@
-//! The notebook: single things that a character remembers of a person, and what the person has made of them.
+//! The notebook: individual things that a character remembers of a person, and the person's changes to them.
 
 use crate::error::PortResult;
 use crate::memories::Acquaintance;
@@ -10,13 +10,13 @@ use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
 use uuid::Uuid;
 
-/// Of how many answers in a talk the store keeps what was recalled for them.
+/// For how many of a talk's answers the store keeps the list of recalled lines.
 pub const RECALLS_KEPT: u32 = 100;
 
-/// What a person has done with one thing. It never holds a line's text.
+/// A person's change to one notebook entry. It never holds a line's text.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotebookMark {
-    /// That of the line, or a new one for what the person added.
+    /// The line's key, or a new key for an entry that the person added.
     pub key: LineKey,
     /// Where the line was said; `None` for what the person added, and for a withheld answer.
     pub talk: Option<ConversationId>,
@@ -46,7 +46,7 @@ impl NotebookMark {
         self.hides_line && self.talk.is_none() && self.text.is_none()
     }
 
-    /// What the person wrote, if they did.
+    /// The entry that the person wrote, if the mark has a text.
     pub fn as_entry(&self) -> Option<NotebookEntry> {
         Some(NotebookEntry {
             key: self.key,
@@ -61,7 +61,7 @@ impl NotebookMark {
     }
 }
 
-/// Which lines a character had in mind for an answer, best first.
+/// The lines that a character recalled for an answer, best first.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnswerRecall {
     /// The person who asked, and the character who answered.
@@ -135,17 +135,17 @@ pub struct NotebookEntry {
     pub is_pinned: bool,
     /// True if the person said or wrote it.
     pub is_by_them: bool,
-    /// False for what was neither said by the person, nor to or about them: it is not theirs to change.
+    /// False if it was not said by, to or about the person, who therefore may not change it.
     pub is_theirs: bool,
 }
 
 /// Which entries are wanted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum NotebookQuery {
-    /// What the person has written or pinned, and then what they have told of themselves, best first.
+    /// What the person has written or pinned, followed by what they have said about themselves, best first.
     Overview,
-    /// What these words bring to mind, best first.
+    /// The entries that are recalled for these words, best first.
     Search(String),
-    /// Those of these that are still remembered, in this order.
+    /// The entries with these keys that are still remembered, in this order.
     Keys(Vec<LineKey>),
 }

@@ -23,7 +23,7 @@ pub struct Cursor {
 impl Cursor {
     /// Before everything.
     pub const START: Self = Self { major: 0, minor: 0 };
-    /// Where a list begins that is ordered by time, newest first ([`Page::of_times`]).
+    /// The start of a list that is ordered by time, newest first ([`Page::of_times`]).
     pub const NEWEST: Self = Self {
         major: i64::MAX,
         minor: 0,
@@ -62,8 +62,8 @@ impl<T> Page<T> {
         }
     }
 
-    /// A page from what was read, each item with its place: up to one more than `limit`, which shows that the list
-    /// goes on.
+    /// Builds a page from up to `limit` + 1 items, each with its cursor. The extra item shows that there is a next
+    /// page.
     pub fn of_items(mut items: Vec<(Cursor, T)>, limit: u32) -> Self {
         let more = items.len() > limit as usize;
         items.truncate(limit as usize);
@@ -83,6 +83,7 @@ impl<T> Page<T> {
     ) -> Self {
         let more = items.len() > limit as usize;
         items.truncate(limit as usize);
+
         let last = items.last().filter(|_| more).map(&time);
         let next = last.map(|last| {
             let same = items.iter().filter(|item| time(item) == last).count();

@@ -19,7 +19,7 @@ pub enum TalkTablesKind {
     Rooms,
 }
 
-/// How far a chat has come. Its lines are the same as long as this is.
+/// The state of a chat. As long as it is unchanged, so are the chat's lines.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChatProgress {
     pub id: ConversationId,
@@ -47,7 +47,7 @@ pub struct LineRange {
     pub through: u32,
 }
 
-/// The embeddings of a line's passages, one after the other. Empty for a line that is not to be embedded.
+/// The concatenated embeddings of a line's passages. Empty for a line that should not be embedded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LineEmbeddings {
     pub talk: ConversationId,
@@ -58,7 +58,7 @@ pub struct LineEmbeddings {
 #[async_trait]
 #[delegable]
 pub trait PastLines: Send + Sync {
-    /// The `limit` chats that began last, the latest first, and with them the chat `also`, if it is theirs.
+    /// The `limit` most recently begun chats, newest first, plus the chat `also` if it belongs to this acquaintance.
     async fn chat_progress(
         &self,
         of: &Acquaintance,
@@ -68,14 +68,15 @@ pub trait PastLines: Send + Sync {
 
     async fn chat_totals(&self, of: &Acquaintance) -> PortResult<ChatTotals>;
 
-    /// The lines in these ranges, range by range and oldest first: deleted ones too, without their other versions.
+    /// The lines in these ranges, range by range and oldest first. Includes deleted lines, but not a line's other
+    /// versions.
     async fn past_lines(
         &self,
         kind: TalkTablesKind,
         ranges: &[LineRange],
     ) -> PortResult<Vec<(ConversationId, RoomLine)>>;
 
-    /// What this model has made of the lines in these ranges, in any order.
+    /// This model's embeddings of the lines in these ranges, in any order.
     async fn line_embeddings(
         &self,
         model: &str,
@@ -102,8 +103,8 @@ pub trait PastLines: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<u32>>;
 
-    /// Stores embeddings in place of any others, each with the revision of the line that it was made from. Leaves out
-    /// those whose line is gone, has changed or is being changed. Returns how many it stored.
+    /// Stores embeddings, replacing any existing ones. Each comes with the revision of the line that it was made from,
+    /// and is skipped if that line is gone, has changed or is being changed. Returns how many were stored.
     async fn keep_embeddings(
         &self,
         kind: TalkTablesKind,
@@ -111,7 +112,8 @@ pub trait PastLines: Send + Sync {
         embeddings: &[(LineEmbeddings, u32)],
     ) -> PortResult<u32>;
 
-    /// Takes or renews the lease on embedding a world's old lines. False if another holds it beyond `expired_before`.
+    /// Takes or renews the lease for embedding a world's old lines. Returns false if another holder's lease lasts
+    /// beyond `expired_before`.
     async fn lease_embedding(
         &self,
         world: &Slug,

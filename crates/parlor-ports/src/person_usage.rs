@@ -74,7 +74,7 @@ pub struct PersonReservation {
     pub day: NaiveDate,
     /// The most that the call can cost.
     pub amount: Spending,
-    /// When it lapses unless it is renewed, as it does if its process is killed.
+    /// When it expires unless it is renewed, for example because its process was killed.
     pub expires_at: DateTime<Utc>,
 }
 
@@ -83,7 +83,7 @@ pub enum ReserveResult {
     /// The call may begin.
     Reserved {
         id: Uuid,
-        /// What was spent, or held for other calls, before. Only the totals of tokens, and the cost.
+        /// What had already been spent or reserved for other calls. Only the token totals and the cost are set.
         taken: Spending,
     },
     /// Calls under way may need all that is left.
@@ -96,9 +96,9 @@ pub enum ReserveResult {
 #[async_trait]
 #[delegable]
 pub trait PersonUsageStore: Send + Sync {
-    /// Reserves, unless [`PersonLimits::refusal`] objects to the day's usage and the reservations that hold at `now`.
-    /// Atomic across processes. An account that is gone has nothing left. After an error the amount may have been
-    /// reserved, and then lapses.
+    /// Makes a reservation, unless [`PersonLimits::refusal`] refuses it given the day's usage and the reservations that
+    /// are valid at `now`. Atomic across processes. A deleted account has no budget left. After an error the amount may
+    /// have been reserved; that reservation then expires.
     async fn reserve_for_person(
         &self,
         wanted: PersonReservation,
@@ -106,7 +106,7 @@ pub trait PersonUsageStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<ReserveResult>;
 
-    /// Moves the end of a reservation; does nothing if it is gone. Idempotent.
+    /// Changes the expiry time of a reservation; does nothing if it is gone. Idempotent.
     async fn renew_reservation(&self, id: Uuid, expires_at: DateTime<Utc>) -> PortResult<()>;
 
     /// Ends a reservation, after its call's usage was added. Idempotent.

@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_role_that_ended_is_gone_at_once_and_stopped_where_that_was_wanted() {
+    fn an_ended_role_is_gone_unless_its_supervisor_stopped_it() {
         let (mut record, now) = record(0);
         record.ended = true;
         assert_eq!(record.status(now), RoleStatus::Gone);
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_role_acts_for_those_it_names_or_for_all() {
+    fn a_role_acts_for_its_named_characters_or_the_whole_cast() {
         let slug = |text| Slug::new(text).unwrap();
         let mut report = RoleReport {
             role: "character".to_owned(),

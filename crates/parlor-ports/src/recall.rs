@@ -76,12 +76,14 @@ pub fn best_page(
         .map(|(place, message)| (scale.score(&message), place, message))
         .collect();
     ranked.sort_by(|a, b| b.0.total_cmp(&a.0).then(b.1.cmp(&a.1)));
+
     let skip = usize::try_from(after.map_or(0, |cursor| cursor.major)).unwrap_or(usize::MAX);
     let upto = skip.saturating_add(usize::try_from(limit).unwrap_or(usize::MAX));
     let next = (ranked.len() > upto).then(|| Cursor {
         major: i64::try_from(upto).unwrap_or(i64::MAX),
         minor: end,
     });
+
     let items = ranked.into_iter().take(upto).skip(skip);
     Page {
         items: items.map(|(_, _, message)| message).collect(),
@@ -129,12 +131,14 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
     if request.recall == 0 {
         return None;
     }
+
     let conversation = &record.conversation;
     let said = match (&record.message, request.message) {
         (Some(message), _) => message.text.as_str(),
         (None, Some(_)) => return None,
         (None, None) => conversation.topic.as_deref()?,
     };
+
     let present: Vec<_> = conversation
         .participants
         .iter()
@@ -146,6 +150,7 @@ pub fn reminder(request: &SceneRequest, record: &SceneRecord) -> Option<Reminder
     if words.is_empty() || with.is_empty() {
         return None;
     }
+
     let known = record.memory.iter().chain(&record.message);
     Some(Reminder {
         world: conversation.world.clone(),

@@ -9,12 +9,12 @@ use parlor_model::retention::RetentionState;
 use parlor_model::{ConversationId, Slug};
 use uuid::Uuid;
 
-/// What is out of the store, of one world, kind and month.
+/// How many items of one world, kind and month have been removed from the store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RemovedMonth {
     pub month: Month,
     pub removed: u64,
-    /// Those among them that are in archives. The others have expired.
+    /// How many of the removed items are in archives. The others have expired.
     pub archived: u64,
 }
 
@@ -49,7 +49,7 @@ pub trait RetentionStore: Send + Sync {
         state: &RetentionState,
     ) -> PortResult<bool>;
 
-    /// Oldest first.
+    /// The counts of removed items for each month, oldest first.
     async fn removed_months(
         &self,
         world: &Slug,
@@ -59,7 +59,7 @@ pub trait RetentionStore: Send + Sync {
     /// The world and month of a conversation or post that is in an archive.
     async fn archived_in(&self, id: Uuid) -> PortResult<Option<(Slug, Month)>>;
 
-    /// How often the store has moved between SQLite and PostgreSQL.
+    /// How many times the store has been moved between SQLite and PostgreSQL.
     async fn store_moves(&self) -> PortResult<u32>;
 
     /// Records a use, unless it is of a talk in which the person has no part. A last use never moves backwards, and is
@@ -71,7 +71,7 @@ pub trait RetentionStore: Send + Sync {
         now: DateTime<Utc>,
     ) -> PortResult<()>;
 
-    /// Closed chats that nobody has used from `before` on, by id, after `after`.
+    /// Closed chats that nobody has used since `before`, ordered by id and starting after `after`.
     async fn idle_chats(
         &self,
         before: DateTime<Utc>,
@@ -79,7 +79,7 @@ pub trait RetentionStore: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<IdleTalk>>;
 
-    /// The same for rooms, whether or not somebody is connected.
+    /// Like [`Self::idle_chats`] for rooms, whether or not somebody is connected.
     async fn idle_rooms(
         &self,
         before: DateTime<Utc>,
@@ -87,16 +87,16 @@ pub trait RetentionStore: Send + Sync {
         limit: u32,
     ) -> PortResult<Vec<IdleTalk>>;
 
-    /// True if this talk is still among those of [`Self::idle_chats`] or [`Self::idle_rooms`].
+    /// True if [`Self::idle_chats`] or [`Self::idle_rooms`] would still return this talk.
     async fn is_idle(&self, talk: ConversationId, before: DateTime<Utc>) -> PortResult<bool>;
 
-    /// The processes that are known to have held connections to rooms from then on.
+    /// The processes that are known to have held connections to rooms at or after `since`.
     async fn room_hosts_since(&self, since: DateTime<Utc>) -> PortResult<Vec<Uuid>>;
 
-    /// How many notebook entries are older than `before`, of people who have used nothing in that world since.
+    /// Counts the notebook entries older than `before` whose person has used nothing in that world since then.
     async fn count_idle_notebook_entries(&self, before: DateTime<Utc>) -> PortResult<u64>;
 
-    /// Deletes up to `limit` of those entries and as many memories, and returns how many in all. They stay while their
-    /// person has a talk or a line in that world, because they also say what is forgotten.
+    /// Deletes up to `limit` of those entries and up to `limit` memories, and returns the total. They are kept while
+    /// their person has a talk or a line in that world, because they also record what has been forgotten.
     async fn expire_notebooks(&self, before: DateTime<Utc>, limit: u32) -> PortResult<u64>;
 }

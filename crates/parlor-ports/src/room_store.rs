@@ -13,7 +13,7 @@ use parlor_model::{ConversationId, MessageId};
 use std::ops::RangeInclusive;
 use uuid::Uuid;
 
-/// How many lines, and about how many bytes, are read at once by whoever goes through a room.
+/// How many lines, and about how many bytes, are read at a time when iterating over a room.
 pub const PIECE_LINES: u32 = 200;
 const PIECE_BYTES: u32 = 512 << 10;
 
@@ -24,9 +24,9 @@ pub struct RoomLineFilter {
     pub heard_by: Option<SeatNumber>,
     /// Only gossip that originates from this person.
     pub gossip_about: Option<Uuid>,
-    /// With a greater order than this.
+    /// Only lines with a greater order than this.
     pub after: u32,
-    /// With a smaller order than this.
+    /// Only lines with a smaller order than this.
     pub before: u32,
     /// If more than `limit` match: true returns the latest, false the earliest.
     pub latest: bool,
@@ -50,7 +50,7 @@ impl RoomLineFilter {
         }
     }
 
-    /// The same, bounded in bytes too. Fewer lines than `limit` then don't mean that there are no more.
+    /// Also limits the size in bytes. A result with fewer lines than `limit` then doesn't mean that there are no more.
     #[must_use]
     pub fn in_pieces(self) -> Self {
         Self {
@@ -77,7 +77,7 @@ pub struct RoomCommit {
 }
 
 impl RoomCommit {
-    /// The members to write: all of a new room, none of another.
+    /// The members to write: all of them for a new room, and none for an existing one.
     pub fn new_members(&self) -> &[RoomMember] {
         match self.room.revision {
             1 => &self.room.members,
@@ -120,12 +120,12 @@ pub trait RoomStore: Send + Sync {
     /// The rooms in which a person has a seat, most recently active first.
     async fn rooms_of(&self, account: Uuid, limit: u32) -> PortResult<Vec<Room>>;
 
-    /// The ids of the rooms that name a person who has no seat there, newest first. Other people's branches are among
-    /// them, of which the person must not learn: ask [`Room::is_known_to`].
+    /// The ids of the rooms that name a person who has no seat there, newest first. These include other people's
+    /// branches, which must not be revealed to the person, so check [`Room::is_known_to`].
     async fn rooms_without_seat(&self, account: Uuid) -> PortResult<Vec<ConversationId>>;
 
-    /// Those of the rooms that name a person, with or without a seat, that have a line with this id; each with that
-    /// line, as they were at one moment.
+    /// The rooms that name a person, with or without a seat, and have a line with this id. Each is returned with that
+    /// line, from a consistent snapshot.
     async fn rooms_with_line(
         &self,
         account: Uuid,

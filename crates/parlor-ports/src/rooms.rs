@@ -19,7 +19,8 @@ use uuid::Uuid;
 
 /// Maximum number of rooms in which one person has a seat.
 pub const ROOMS_PER_PERSON_MAX: usize = 200;
-/// Maximum number of a person's rooms that are read; signing in as a guest can add to those above.
+/// Maximum number of a person's rooms that are read. It exceeds [`ROOMS_PER_PERSON_MAX`] because a guest's rooms are
+/// added on signing in.
 pub const ROOMS_LISTED_MAX: u32 = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -146,8 +147,8 @@ pub trait RoomApi: Send + Sync {
         names: Vec<Name>,
     ) -> Result<(), RoomError>;
 
-    /// Turns one of the owner's chats into a room with the same id, in which `newcomer` has a seat too, or does neither.
-    /// An answer that the chat still owes is said in the room. The chat's connections are left to the caller.
+    /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
+    /// answer that is still pending in the chat is said in the room. The caller must deal with the chat's connections.
     async fn make_of_chat(
         &self,
         owner: &Visitor,
@@ -162,7 +163,7 @@ pub trait RoomApi: Send + Sync {
         room: ConversationId,
     ) -> Result<(Arc<Room>, String), RoomError>;
 
-    /// The room in which an invitation, given by its code or link, gives a seat now.
+    /// The room to which an invitation, given by its code or link, currently admits people.
     async fn invited_to(&self, invitation: &str) -> Result<Room, RoomError>;
 
     /// Accepts an invitation by its code or link. A person who already has a seat keeps it.
@@ -206,8 +207,8 @@ pub trait RoomApi: Send + Sync {
         line: SentRoomLine,
     ) -> Result<Option<NamedRoomLine>, RoomError>;
 
-    /// Adds a [`RoomLine::narration`] before the people at the table and the `witnesses` among its characters, unless
-    /// the room has a line with its id.
+    /// Adds a [`RoomLine::narration`], unless the room has a line with its id. Its audience is the people at the table
+    /// and the `witnesses` among the room's characters.
     async fn narrate(
         &self,
         room: ConversationId,

@@ -23,7 +23,7 @@ pub struct SessionState {
 }
 
 impl SessionState {
-    /// True where the person has stopped what this event asks for. No clocks are compared.
+    /// True if the person has stopped the answer that this event requests. The check compares no clocks.
     pub fn has_stopped(&self, asked: &SessionEvent) -> bool {
         match asked.task {
             None => self.stopped_after >= asked.order,
@@ -51,7 +51,7 @@ pub struct LineReplacement {
 }
 
 impl LineReplacement {
-    /// What replaces a title that came from the text taken back; empty for none.
+    /// The replacement for a title that was derived from the text taken back; empty for no title.
     pub fn title(&self) -> String {
         match self.line.care {
             Some(_) => String::new(),
@@ -59,8 +59,8 @@ impl LineReplacement {
         }
     }
 
-    /// The replacements that take the text back from the line's copies too. `holders` are the owner's sessions that
-    /// have a line with its id and time, this one among them.
+    /// The replacements that also take the text back from the line's copies. `holders` are the owner's sessions that
+    /// have a line with its id and time, including this session.
     pub fn of_copies(&self, holders: &[(TalkLineage, SessionLine)]) -> Vec<Self> {
         let line = &self.line;
         let edit = self.taken_back.as_ref();
@@ -69,6 +69,7 @@ impl LineReplacement {
         let (Some(edit), Some((source, _))) = (edit, source) else {
             return Vec::new();
         };
+
         let is_copy = |(talk, _): &&(TalkLineage, SessionLine)| source.is_source_of(talk, line.at);
         let replacement = |(talk, copy): &(TalkLineage, SessionLine)| {
             Some(Self {
@@ -80,6 +81,7 @@ impl LineReplacement {
                 taken_back: Some(copy.text.clone()),
             })
         };
+
         holders
             .iter()
             .filter(is_copy)

@@ -194,7 +194,8 @@ impl NewLine {
     }
 }
 
-/// A page of [`Sessions::sessions`] from up to `limit` sessions, each with its place. A full page may go on.
+/// Builds a page of [`Sessions::sessions`] from up to `limit` sessions, each with its position. A full page always has
+/// a next cursor.
 pub fn sessions_page(found: Vec<(Session, i64)>, limit: u32) -> Page<Session> {
     let last = found.last().filter(|_| found.len() == limit as usize);
     Page {

@@ -2,12 +2,12 @@
 //! that live views follow.
 //!
 //! The traits are split by their users. [`StepStore`] is the workers' hot path, [`OutboxStore`] serves the relay,
-//! [`ConversationStore`] readers, [`Changes`] the live view, and [`StoreAdmin`] and [`Inspection`] operators. [`Recall`] finds old
-//! lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles, [`UsageStore`] language model
-//! usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running world, [`AccountStore`]
-//! people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions they own,
-//! [`Generation`] the runs in which those talk, [`TravelStore`] where everybody is, and [`Belongings`] people's other
-//! data. A store implements them all; [`Store`] combines them.
+//! [`ConversationStore`] readers, [`Changes`] the live view, and [`StoreAdmin`] and [`Inspection`] operators.
+//! [`Recall`] finds old lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles,
+//! [`UsageStore`] language model usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running
+//! world, [`AccountStore`] people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions
+//! they own, [`Generation`] the runs in which those talk, [`TravelStore`] where everybody is, and [`Belongings`]
+//! people's other data. A store implements them all; [`Store`] combines them.
 
 pub use crate::bus::StoreIdentity;
 pub use crate::scene::{SceneRecord, SceneRequest};
@@ -179,7 +179,7 @@ pub enum MessageCursor {
     Message(MessageId),
 }
 
-/// Queries for readers. None waits for a writer.
+/// Reads conversations and their messages. No query waits for a writer.
 #[async_trait]
 #[delegable]
 pub trait ConversationStore: Send + Sync {
@@ -263,13 +263,13 @@ pub trait Changes: Send + Sync {
     fn commits(&self) -> tokio::sync::watch::Receiver<u64>;
 }
 
-/// A longer delay of live views is reported.
+/// Delays of live views that are longer than this are reported.
 pub const LIVE_VIEW_PATIENCE: Duration = Duration::from_secs(10);
 
 /// How long an idempotency key is remembered.
 pub const KEY_LIFE: TimeDelta = TimeDelta::days(1);
 
-/// What an operator and the commands need.
+/// Administration of a store: its identity, migrations and health, and the commands of operators.
 #[async_trait]
 #[delegable]
 pub trait StoreAdmin: Send + Sync {
@@ -311,14 +311,14 @@ pub trait StoreAdmin: Send + Sync {
         Ok(ServerReport::default())
     }
 
-    /// How much room it takes and has.
+    /// How much space it uses, and how much is free.
     async fn size(&self) -> PortResult<StoreSize>;
 
-    /// Makes all processes plan their statements anew for tables that have filled since they were found empty. Cheap
-    /// if there are none.
+    /// Makes all processes replan their statements for tables that were empty when last checked and have filled since.
+    /// Cheap if there are none.
     async fn refresh_plans(&self) -> PortResult<()>;
 
-    /// Names what has kept a change from live views for longer than `patience`, if anything has.
+    /// Reports what has been holding back a change from live views for longer than `patience`, if anything.
     async fn live_view_delay(&self, patience: Duration) -> PortResult<Option<ServerWarning>>;
 
     /// Closes a conversation, logs the change and returns the updated conversation. `None` if it is unknown; a

@@ -7,14 +7,14 @@ use parlor_macros::delegable;
 
 /// How long samples of the size are kept.
 pub const SIZE_SAMPLES_FOR: TimeDelta = TimeDelta::hours(25);
-/// Growth over a shorter time says nothing.
+/// The shortest period over which a growth rate is meaningful.
 const GROWTH_SPAN_MIN: TimeDelta = TimeDelta::minutes(1);
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct StoreSize {
-    /// Of tables and indexes.
+    /// The size of the tables and indexes.
     pub bytes: u64,
-    /// By how much it can grow; `None` if its disk can't be seen.
+    /// By how much it can grow; `None` if the free space of its disk is unknown.
     pub free_bytes: Option<u64>,
 }
 
@@ -22,16 +22,16 @@ pub struct StoreSize {
 pub struct SizeSample {
     pub at: DateTime<Utc>,
     pub bytes: u64,
-    /// The room that the operator has given the store.
+    /// The capacity that the operator has configured for the store.
     pub capacity_bytes: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct StoreGrowth {
     pub size: StoreSize,
-    /// The time that the rate is taken from.
+    /// The period over which the rate was measured.
     pub span: TimeDelta,
-    /// Below zero if it shrinks; `None` until it has been watched for a minute.
+    /// Negative if the store is shrinking; `None` until the samples cover a minute.
     pub bytes_per_day: Option<f64>,
 }
 
@@ -41,6 +41,7 @@ impl StoreGrowth {
         let capacity = samples.last().and_then(|latest| latest.capacity_bytes);
         let left = capacity.map(|capacity| capacity.saturating_sub(size.bytes));
         size.free_bytes = size.free_bytes.into_iter().chain(left).min();
+
         let span = samples
             .first()
             .map(|oldest| now - oldest.at)
@@ -48,6 +49,7 @@ impl StoreGrowth {
         let days = span.as_seconds_f64() / TimeDelta::days(1).as_seconds_f64();
         let oldest = samples.first().filter(|_| span >= GROWTH_SPAN_MIN);
         let bytes_per_day = oldest.map(|oldest| (size.bytes as f64 - oldest.bytes as f64) / days);
+
         Self {
             size,
             span,
@@ -55,7 +57,7 @@ impl StoreGrowth {
         }
     }
 
-    /// `None` if it does not grow, or its room is unknown.
+    /// `None` if the store is not growing, or its free space is unknown.
     pub fn days_until_full(&self) -> Option<f64> {
         Some(self.size.free_bytes? as f64 / self.bytes_per_day.filter(|rate| *rate > 0.0)?)
     }
@@ -64,10 +66,10 @@ impl StoreGrowth {
 #[async_trait]
 #[delegable]
 pub trait SizeSamples: Send + Sync {
-    /// Oldest first.
+    /// The stored samples, oldest first.
     async fn size_samples(&self) -> PortResult<Vec<SizeSample>>;
 
-    /// Also forgets those that are not within [`SIZE_SAMPLES_FOR`] before it.
+    /// Adds a sample, and deletes those that are not within [`SIZE_SAMPLES_FOR`] before it.
     async fn add_size_sample(&self, sample: SizeSample) -> PortResult<()>;
 }
 
@@ -76,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_store_is_full_when_the_smaller_of_disk_and_capacity_is() {
+    fn days_until_full_uses_the_smaller_of_free_disk_and_capacity() {
         let at = DateTime::UNIX_EPOCH;
         let days = |bytes, free_bytes, capacity_bytes, hours| {
             let samples = [SizeSample {

@@ -13,8 +13,8 @@
 //!       └─ create q-Rachel                 the next event
 //! ```
 //!
-//! Spans are recorded when they are over, with the times that are measured anyway. Without a tracer
-//! ([`tracer`] is `None`) nothing is made and nothing is allocated.
+//! Spans are recorded after they end, using times that are measured anyway. Without a tracer ([`tracer`] is `None`), no
+//! span is created and nothing is allocated.
 
 use crate::error::PortError;
 use chrono::{DateTime, Utc};
@@ -248,7 +248,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn work_joins_the_first_trace_that_it_is_asked_to() {
+    async fn an_open_span_joins_only_the_first_trace() {
         let fresh = Uuid::from_u128(1);
         let here = ActiveSpan::open(fresh);
         let conversation = Uuid::from_u128(2);

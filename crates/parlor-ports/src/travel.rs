@@ -158,8 +158,8 @@ pub trait TravelStore: Send + Sync {
     async fn relieve(&self, waits: EventId, start: Move, sends: OutboxRow) -> PortResult<bool>;
 }
 
-/// Where a journey goes on when only the run with this number is wanted. A cursor is the number of a run and that of a
-/// move in it; one of another run gives way to the beginning of this one.
+/// The cursor from which to read a journey when only the run with this number is wanted. A cursor holds the number of a
+/// run and the number of a move in it. A cursor of another run is replaced by the beginning of this one.
 pub fn within_run(after: Cursor, run: i64) -> Cursor {
     let minor = if after.major == run || after.major == 0 {
         after.minor

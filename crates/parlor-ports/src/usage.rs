@@ -54,7 +54,7 @@ impl DailyLimits {
         }
     }
 
-    /// Where a world's own life stops: the last quarter is kept for people.
+    /// The limits for a world's own life. The last quarter of the budget is reserved for people.
     #[must_use]
     pub fn for_own_life(self) -> Self {
         let share = |max: u64| max - max / 4;
@@ -129,14 +129,15 @@ impl Latency {
             reason = "a rank among far fewer than 2^52 replies"
         )]
         let rank = ((count as f64 * quantile.clamp(0.0, 1.0)).ceil() as u64).clamp(1, count);
+
         let mut before = 0;
-        for (slot, in_it) in self.buckets.iter().enumerate() {
-            if before + in_it >= rank {
+        for (slot, in_bucket) in self.buckets.iter().enumerate() {
+            if before + in_bucket >= rank {
                 let low = slot.checked_sub(1).map_or(0, |below| LATENCY_MS[below]);
                 let high = LATENCY_MS.get(slot).copied().unwrap_or(low);
-                return Some(low + (high - low) * (rank - before) / in_it.max(&1));
+                return Some(low + (high - low) * (rank - before) / in_bucket.max(&1));
             }
-            before += in_it;
+            before += in_bucket;
         }
         None
     }
@@ -154,7 +155,7 @@ impl Latency {
 pub struct Usage {
     /// Requests made, including retries.
     pub calls: u64,
-    /// Of all requests, failed ones too.
+    /// The tokens of all requests, including failed ones.
     pub tokens: TokenCount,
     /// Their cost, in millionths of the currency the prices are in.
     pub cost_micros: u64,
@@ -190,7 +191,7 @@ impl Usage {
         self.latency.add(&other.latency);
     }
 
-    /// Requests whose cost is unknown. Figures of earlier releases have a cost, but no count of priced requests.
+    /// Requests whose cost is unknown. Figures stored by earlier releases have a cost, but no count of priced requests.
     pub fn unpriced_calls(&self) -> u64 {
         if self.priced_calls == 0 && self.cost_micros > 0 {
             return 0;
@@ -220,10 +221,12 @@ impl Usage {
             ("crisis_help".to_owned(), self.crisis_help),
             ("latency_us".to_owned(), self.latency.sum_us),
         ];
+
         let failures = self.failures.iter();
         counters.extend(failures.map(|(kind, count)| (format!("failed.{kind}"), *count)));
         let buckets = self.latency.buckets.iter().enumerate();
         counters.extend(buckets.map(|(slot, count)| (bucket_name(slot), *count)));
+
         counters.retain(|(_, value)| *value > 0);
         counters
     }
@@ -272,7 +275,7 @@ pub struct UsageEntry {
     pub usage: Usage,
 }
 
-/// Why a call to a model failed. For the operator only. It holds no keys and no text of people.
+/// Why a call to a model failed. It is shown only to the operator, and contains no keys and nothing that people wrote.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ModelFailure {
     /// Provider and model.
@@ -318,7 +321,7 @@ pub trait UsageStore: PersonUsageStore {
     /// The figures since the day `from`, for one world or for all. Newest day first, then by world and model.
     async fn usage(&self, world: Option<&Slug>, from: NaiveDate) -> PortResult<Vec<UsageEntry>>;
 
-    /// Keeps `failure` in place of the one of its model, unless that is later. Idempotent.
+    /// Stores `failure` as its model's latest, unless a later one is stored. Idempotent.
     async fn note_failure(&self, failure: &ModelFailure) -> PortResult<()>;
 
     /// Each model's latest failure, if it was at `since` or later. Newest first.
@@ -353,7 +356,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quantiles_are_as_near_as_the_buckets() {
+    fn quantiles_are_estimated_within_their_buckets() {
         let mut latency = Latency::default();
         assert_eq!(latency.quantile_ms(0.5), None);
         for ms in 1..=100 {
@@ -366,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_survive_being_counters() {
+    fn usage_round_trips_through_counters() {
         let mut usage = Usage {
             calls: 3,
             tokens: TokenCount {

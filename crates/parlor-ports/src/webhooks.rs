@@ -29,7 +29,7 @@ pub enum WebhookKind {
     Mood,
     /// The session was closed.
     Ending,
-    /// A line has other words now.
+    /// A line's text was changed.
     LineChanged,
     LineDeleted,
     /// The talk was deleted.
@@ -59,9 +59,9 @@ pub struct WebhookDelivery {
     pub talk: ConversationId,
     /// False if it happened in a chat, even one that has become a room since.
     pub in_room: bool,
-    /// Set at least for what is deleted, which can't be looked up.
+    /// Always set for something that was deleted, because it can't be looked up.
     pub world: Option<Slug>,
-    /// Set at least for a deleted line.
+    /// Always set for a deleted line.
     pub line: Option<MessageId>,
     /// The line's order; for an ending, the order of the last line.
     pub order: u32,
@@ -114,6 +114,6 @@ pub trait Webhooks: Send + Sync {
     /// Finishes a delivery that has failed for the last time, and counts it.
     async fn give_up_delivery(&self, number: i64, now: DateTime<Utc>) -> PortResult<()>;
 
-    /// One for each webhook.
+    /// The backlog of each webhook.
     async fn webhook_backlogs(&self) -> PortResult<Vec<WebhookBacklog>>;
 }

@@ -17,9 +17,9 @@ use uuid::Uuid;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum RunStatus {
-    /// Batches are left.
+    /// Some batches are not done yet.
     Running,
-    /// All of it is done.
+    /// All batches are done.
     Done,
 }
 
@@ -173,7 +173,7 @@ pub struct CompanionChange {
     /// Its mood in that version, by which a store may find it.
     pub mood_before: Mood,
     pub mood: Mood,
-    /// Its strikes.
+    /// The number of strikes that it has.
     pub unhappy_count: u32,
     pub activity: Activity,
     /// When the activity ends.

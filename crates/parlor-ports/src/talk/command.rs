@@ -18,19 +18,19 @@ pub enum TalkCommand {
     GoOn {
         /// Repeating an id refers to the same line.
         id: Option<MessageId>,
-        /// Who is to go on: a name, slug or seat.
+        /// The character that should continue: a name, slug or seat.
         to: Option<String>,
     },
     /// The characters say no more until somebody speaks.
     Stop,
     /// The latest alarm about the person was false. Their stretch of care ends, and the talk goes on as usual.
     FalseAlarm,
-    /// A talk of the person's own with the lines that they heard up to this one, which is answered there if it is
-    /// theirs.
+    /// Creates a new talk for the person, with the lines that they heard up to this one. If this line is theirs, it is
+    /// answered in the new talk.
     Branch(MessageId),
 }
 
-/// What came of a [`TalkCommand`].
+/// The result of a [`TalkCommand`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum TalkOutcome {
     /// This line of the person's is being answered.

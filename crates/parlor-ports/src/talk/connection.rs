@@ -1,4 +1,4 @@
-//! A connection to a talk, and what it is told.
+//! A connection to a talk, and the updates that it receives.
 
 use crate::room_store::RoomLineFilter;
 use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
@@ -19,12 +19,12 @@ pub struct TalkSlot {
     pub number: u64,
 }
 
-/// What a connection is told. Lines come in their order, each once, and only those that its person heard.
+/// An update for a connection. Lines come in their order, each once, and only those that its person heard.
 ///
-/// Every connection has space for 32 of these from its start, so what is large is behind a pointer.
+/// Every connection preallocates space for 32 of these, so large payloads are behind a pointer.
 #[derive(Debug, Clone, PartialEq)]
 pub enum TalkUpdate {
-    /// New lines, oldest first. However many a process finds at once, they take one place in the connection's queue.
+    /// New lines, oldest first. All the lines that a process finds at once take one slot in the connection's queue.
     Lines(Vec<Arc<NamedRoomLine>>),
     /// A line has changed to this.
     Changed(Arc<NamedRoomLine>),
@@ -48,9 +48,10 @@ pub enum TalkUpdate {
     },
     /// Somebody joined or left; holds the current room.
     Presence(Arc<Room>),
-    /// Earlier lines, names or the title have changed in ways that are not told one by one.
+    /// Earlier lines, names or the title have changed in ways that are not reported individually.
     Outdated,
-    /// The room had given this connection up. No line follows until [`crate::rooms::RoomApi::confirm`] is called.
+    /// The room had assumed that this connection was lost. No line follows until [`crate::rooms::RoomApi::confirm`] is
+    /// called.
     Withheld,
     /// The talk or the person's seat is gone; no more updates follow.
     Gone,
@@ -73,10 +74,10 @@ pub struct AnswerPiece {
     pub text: String,
 }
 
-/// Lines that somebody heard and doesn't have.
+/// Lines that a person heard but their client has not received.
 #[derive(Debug, Default)]
 pub struct MissedLines {
-    /// Finds those before `latest`, if there are too many bytes to hold at once.
+    /// A filter for the lines before `latest`, if they are too large to hold in memory at once.
     pub earlier: Option<RoomLineFilter>,
     /// Oldest first.
     pub latest: Vec<NamedRoomLine>,

@@ -1,4 +1,4 @@
-//! What the writer of a room's turn tells the process that holds the room, whether or not they are the same.
+//! What the writer of a room's turn reports to the process that holds the room, which may be the same process.
 
 use parlor_model::AnswerState;
 use parlor_model::care::CareVerdict;
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TurnNews {
-    /// What its words will be drawn from.
+    /// The prompt is ready; says what the turn's words will be drawn from.
     Prompted {
         privacy: Privacy,
         is_scripted: bool,
@@ -22,18 +22,18 @@ pub enum TurnNews {
     Ended(TurnEnd),
 }
 
-/// What became of an attempt to write a turn.
+/// The result of an attempt to write a turn.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum TurnEnd {
     Said(TurnWords),
     /// The turn can never be taken, because a member or a line that it needs is gone, or it is gossip that is refused.
     Void,
-    /// No words were found, and none will be.
+    /// No text could be generated, and there will be no retry.
     Failed,
     /// It was stopped, or the turn has changed.
     Unwanted,
-    /// It is to be tried again.
+    /// It should be retried.
     Again,
 }
 
