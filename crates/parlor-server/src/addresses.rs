@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_port_alone_lets_no_other_machine_in() {
+    fn a_bare_port_listens_on_loopback_only() {
         for text in [
             "8001",
             ":8001",

@@ -10,13 +10,13 @@ use std::path::Path;
 /// The file that a server holds locked while it uses the embedded default.
 pub(crate) const LOCK_FILE: &str = "server.lock";
 /// The name prefixes of all files that Parlor keeps there.
-const OURS: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
-const OURS_ALONE: u32 = 0o700;
-const OTHERS: u32 = 0o077;
+const OWN_FILE_PREFIXES: [&str; 3] = ["parlor.db", LOCK_FILE, "signing-key.pem"];
+const PRIVATE_MODE: u32 = 0o700;
+const GROUP_AND_OTHER_BITS: u32 = 0o077;
 /// The sticky bit: anyone may add files but delete only their own, as in `/tmp`.
-const SHARED: u32 = 0o1000;
+const STICKY_BIT: u32 = 0o1000;
 /// Set-group-ID and group-writable, which is how Kubernetes mounts a volume.
-const VOLUME: u32 = 0o2020;
+const VOLUME_BITS: u32 = 0o2020;
 
 /// Creates the directory if it is missing. An existing one keeps the permissions it was given, with a warning if
 /// they let others in.
@@ -26,12 +26,15 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
     if !dir.exists() {
         return private::create_dir(dir).with_context(context);
     }
+
     mend(dir);
-    let known = dir.metadata().with_context(context)?;
-    let mode = known.mode() & 0o7777;
-    let is_volume = mode & VOLUME == VOLUME && known.uid() != rustix::process::geteuid().as_raw();
-    if mode & OTHERS != 0 && !is_volume {
-        let remedy = if mode & SHARED != 0 {
+    let metadata = dir.metadata().with_context(context)?;
+    let mode = metadata.mode() & 0o7777;
+    let is_volume =
+        mode & VOLUME_BITS == VOLUME_BITS && metadata.uid() != rustix::process::geteuid().as_raw();
+
+    if mode & GROUP_AND_OTHER_BITS != 0 && !is_volume {
+        let remedy = if mode & STICKY_BIT != 0 {
             "choose one for Parlor alone with --data-dir".to_owned()
         } else if container::is_inside() {
             "on the host, run  chmod 700  on the directory that is mounted there, or for a volume  \
@@ -48,7 +51,7 @@ pub fn make(dir: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Replaces a private file as a whole, so that a crash leaves the old text or the new one.
+/// Replaces a private file atomically, so that a crash leaves either the old text or the new one.
 pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
     path.parent().map_or(Ok(()), private::create_dir)?;
     let part = path.with_added_extension("part");
@@ -57,8 +60,9 @@ pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
         file.sync_all()?;
         fs::rename(&part, path)
     });
+
     if replaced.is_err() {
-        // It may never have been made.
+        // The temporary file may not have been created.
         let _ = fs::remove_file(&part);
     }
     replaced
@@ -66,12 +70,12 @@ pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
 
 /// Makes a directory private if an earlier version created it, where that is possible.
 pub(crate) fn mend(dir: &Path) {
-    let is_open = |known: &Metadata| known.mode() & OTHERS != 0;
-    let Some(known) = dir.metadata().ok().filter(is_open) else {
+    let is_open = |metadata: &Metadata| metadata.mode() & GROUP_AND_OTHER_BITS != 0;
+    let Some(metadata) = dir.metadata().ok().filter(is_open) else {
         return;
     };
-    if was_made_by_parlor(dir, &known).unwrap_or_default()
-        && fs::set_permissions(dir, Permissions::from_mode(OURS_ALONE)).is_ok()
+    if was_made_by_parlor(dir, &metadata).unwrap_or_default()
+        && fs::set_permissions(dir, Permissions::from_mode(PRIVATE_MODE)).is_ok()
     {
         tracing::info!(dir = %dir.display(), "made the data directory private");
     }
@@ -80,20 +84,21 @@ pub(crate) fn mend(dir: &Path) {
 /// Whether an earlier version created the directory. Those left permissions to the umask, so such a directory has
 /// the umask's permissions and holds only Parlor's files, at least one of them readable by others. Current versions
 /// make their files private, whoever created the directory.
-fn was_made_by_parlor(dir: &Path, known: &Metadata) -> io::Result<bool> {
-    if known.mode() & 0o7777 != 0o777 & !umask() {
+fn was_made_by_parlor(dir: &Path, metadata: &Metadata) -> io::Result<bool> {
+    if metadata.mode() & 0o7777 != 0o777 & !umask() {
         return Ok(false);
     }
+
     let mut is_old = false;
     for file in fs::read_dir(dir)? {
         let file = file?;
         let name = file.file_name();
         let is_ours = |ours: &&str| name.as_encoded_bytes().starts_with(ours.as_bytes());
-        if !OURS.iter().any(is_ours) {
+        if !OWN_FILE_PREFIXES.iter().any(is_ours) {
             return Ok(false);
         }
         let file = file.metadata()?;
-        is_old |= file.mode() & OTHERS != 0 && file.uid() == known.uid();
+        is_old |= file.mode() & GROUP_AND_OTHER_BITS != 0 && file.uid() == metadata.uid();
     }
     Ok(is_old)
 }
@@ -112,7 +117,7 @@ mod tests {
     use std::path::PathBuf;
     use tempfile::TempDir;
 
-    /// A directory with these rights and files, `parlor.db` among them with its own rights.
+    /// A directory with this mode and the files in `others`, plus `parlor.db` with the mode `database`, if given.
     fn directory(mode: u32, database: Option<u32>, others: &[&str]) -> (TempDir, PathBuf) {
         let scratch = tempfile::tempdir().unwrap();
         let dir = scratch.path().join("data");
@@ -129,28 +134,28 @@ mod tests {
         (scratch, dir)
     }
 
-    fn rights_after(mode: u32, database: Option<u32>, others: &[&str]) -> u32 {
+    fn mode_after_make(mode: u32, database: Option<u32>, others: &[&str]) -> u32 {
         let (_scratch, dir) = directory(mode, database, others);
         make(&dir).unwrap();
         dir.metadata().unwrap().mode() & 0o7777
     }
 
     #[test]
-    fn what_an_earlier_version_made_is_closed_and_what_somebody_made_stays() {
+    fn only_a_directory_created_by_an_earlier_version_is_made_private() {
         let usual = 0o777 & !umask();
-        assert_eq!(rights_after(usual, Some(0o644), &[]), OURS_ALONE);
-        assert_eq!(rights_after(usual, Some(0o600), &[]), usual);
-        assert_eq!(rights_after(usual, None, &[]), usual);
-        assert_eq!(rights_after(usual, Some(0o644), &["letter.txt"]), usual);
-        assert_eq!(rights_after(0o770, Some(0o644), &[]), 0o770);
-        assert_eq!(rights_after(0o1777, Some(0o644), &[]), 0o1777);
+        assert_eq!(mode_after_make(usual, Some(0o644), &[]), PRIVATE_MODE);
+        assert_eq!(mode_after_make(usual, Some(0o600), &[]), usual);
+        assert_eq!(mode_after_make(usual, None, &[]), usual);
+        assert_eq!(mode_after_make(usual, Some(0o644), &["letter.txt"]), usual);
+        assert_eq!(mode_after_make(0o770, Some(0o644), &[]), 0o770);
+        assert_eq!(mode_after_make(0o1777, Some(0o644), &[]), 0o1777);
     }
 
     #[test]
-    fn a_new_one_is_ours_alone() {
+    fn a_new_directory_is_private() {
         let scratch = tempfile::tempdir().unwrap();
         let dir = scratch.path().join("share/parlor");
         make(&dir).unwrap();
-        assert_eq!(dir.metadata().unwrap().mode() & 0o7777, OURS_ALONE);
+        assert_eq!(dir.metadata().unwrap().mode() & 0o7777, PRIVATE_MODE);
     }
 }

@@ -21,7 +21,7 @@ pub struct CallLimit {
     pub max_calls: u64,
 }
 
-/// Ends a play, once.
+/// Ends a play early. Only the first reason is kept.
 pub struct EarlyEnd {
     over: CancellationToken,
     reason: Mutex<Option<Reason>>,
@@ -63,6 +63,7 @@ impl EarlyEnd {
             () = self.over.cancelled() => Ok(()),
             played = reader::while_read(play) => played,
         };
+
         match self.reason.lock().take() {
             Some(Reason::OutputFailed(error)) => {
                 return Err(error.context("the play can't be printed"));
@@ -140,17 +141,19 @@ impl Model for CountedModel {
             // The play ends here, and this call with it.
             return std::future::pending().await;
         };
+
         let request = ModelRequest {
             attempts_max: Some(allowed),
             ..request.clone()
         };
         let done = self.model.complete(&request, sink).await;
+
         let requests = match &done {
             Ok(completion) => completion.attempts,
             Err(error) => error.requests,
         };
-        let again = requests.saturating_sub(1);
-        self.end.calls.fetch_add(again.into(), Ordering::Relaxed);
+        let retries = requests.saturating_sub(1);
+        self.end.calls.fetch_add(retries.into(), Ordering::Relaxed);
         done
     }
 

@@ -1,4 +1,4 @@
-//! A world that is made only to hear a dialect's file.
+//! A minimal world for trying out a dialect's file.
 
 use crate::worlds;
 use anyhow::Context;
@@ -29,7 +29,8 @@ pub enum TryKind {
     Replay,
 }
 
-/// `count` lines with which a dialect opens each of `topics`, always the same. An empty topic is none.
+/// Generates `count` opening lines of a dialect for each of `topics`. The result is deterministic. An empty string
+/// stands for no topic.
 pub fn openings(
     file: &str,
     bytes: Vec<u8>,
@@ -42,6 +43,7 @@ pub fn openings(
     let world = world(file, None, kind, bytes)?;
     let dialects = registry::build(&world, None)?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
+
     let opening = |topic: usize, number: usize| {
         let dice = Dice::new(topic as u64, Uuid::from_u128(number as u128));
         let prompt = Prompt {
@@ -51,6 +53,7 @@ pub fn openings(
         };
         Ok(block_on(dialect.speak(&prompt))?.text.into())
     };
+
     (0..topics.len())
         .map(|topic| (0..count).map(|number| opening(topic, number)).collect())
         .collect()
@@ -91,6 +94,7 @@ pub fn world(
         "[world]\nname = \"trial\"\n[dialects.{NAME}]\nkind = \"{kind}\"\nfile = \"it\"\n{who}\
          [[characters]]\nname = \"Ann\"\n[[characters]]\nname = \"Ben\"\n"
     );
+
     // The file is read only once, and copying a large one would be noticeably slow.
     let bytes = Cell::new(Some(bytes));
     let read = |_: &str| bytes.take().ok_or_else(|| "it is read already".to_owned());

@@ -44,7 +44,7 @@ pub fn load(name: &str) -> anyhow::Result<Arc<World>> {
     Ok(Arc::new(parse(&source)?))
 }
 
-/// Reads a bundled world, also where a file has its name.
+/// Reads a bundled world, even if a file with its name exists.
 pub fn load_bundled(name: &str) -> anyhow::Result<Arc<World>> {
     Ok(Arc::new(parse(&find_bundled(name)?)?))
 }
@@ -68,6 +68,7 @@ pub fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
         files.borrow_mut().insert(file.to_owned(), bytes.clone());
         Ok(bytes)
     };
+
     let mut world = check::load(&source.text, &source.name, &vocabulary(), &read)?;
     let mut files = files.into_inner();
     files.extend(find_topics(&source, &mut world)?);
@@ -96,6 +97,7 @@ pub fn load_from(
             .cloned()
             .ok_or_else(|| "there is no such file".to_owned())
     };
+
     let world = check::load(text, name, &vocabulary(), &read)?;
     let topics = topics::file_of(&world).filter(|file| files.contains_key(file));
     named.borrow_mut().extend(topics);
@@ -129,7 +131,7 @@ pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
     Ok(worlds)
 }
 
-/// True where this name stands for a world that comes with the program, not for a file.
+/// True if this name refers to a bundled world, and not to a file.
 pub(crate) fn is_bundled(name: &str) -> bool {
     !Path::new(name).is_file()
 }
@@ -147,7 +149,7 @@ pub(crate) fn paths(worlds: &[Arc<World>], names: &[String]) -> BTreeMap<Slug, S
     paths.collect()
 }
 
-/// The slugs of the first characters of a world, for a message about one that is not there.
+/// The slugs of a world's first characters, for the error message about an unknown character.
 pub fn cast_list(world: &World) -> String {
     let slugs = world.cast.iter().map(|character| character.slug.as_str());
     slugs.take(20).collect::<Vec<_>>().join(", ")
@@ -207,12 +209,13 @@ fn find_topics(
     let Some(file) = topics::file_of(world) else {
         return Ok(None);
     };
-    let wrong = |message: String| FileProblems(vec![problem_of_topics(source, &file, message)]);
+
+    let problem = |message: String| FileProblems(vec![problem_of_topics(source, &file, message)]);
     let beside = source
         .dir
         .as_ref()
         .map(|dir| (dir, read_inside(dir, &file)));
-    let (bytes, is_ours) = match beside {
+    let (bytes, belongs_to_world) = match beside {
         Some((dir, Ok(bytes))) => {
             if let Some(pool) = world.mechanics.get_mut(topics::POOL) {
                 pool["source"] = dir.join(&file).to_string_lossy().into();
@@ -221,32 +224,38 @@ fn find_topics(
         }
         _ if Path::new(&file).is_file() => {
             let bytes =
-                read_bytes(Path::new(&file)).map_err(|error| wrong(format!("{error:#}")))?;
+                read_bytes(Path::new(&file)).map_err(|error| problem(format!("{error:#}")))?;
             (bytes, false)
         }
         _ => match bundled::text(&file) {
             Some(text) => (text.as_bytes().to_vec(), source.dir.is_none()),
-            None => return Err(wrong(format!("there is no file '{file}' beside this one"))),
+            None => {
+                return Err(problem(format!(
+                    "there is no file '{file}' beside this one"
+                )));
+            }
         },
     };
+
     feed::topics_of(&bytes, None).map_err(|error| {
-        wrong(format!(
+        problem(format!(
             "'{file}' has no topics that can be read: {error:#}"
         ))
     })?;
-    Ok(is_ours.then_some((file, bytes)))
+    Ok(belongs_to_world.then_some((file, bytes)))
 }
 
 /// A problem with the source of topics, located at its line in the world file.
 fn problem_of_topics(source: &WorldSource, file: &str, message: String) -> FileProblem {
-    let is_it = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
+    let names_file = |line: &str| line.trim_start().starts_with("source") && line.contains(file);
     let (number, column) = (1..)
         .zip(source.text.lines())
-        .find(|(_, line)| is_it(line))
+        .find(|(_, line)| names_file(line))
         .map_or((1, 1), |(number, line)| {
             let before = line.find(file).map_or(0, |at| at.saturating_sub(1));
             (number, 1 + line[..before].chars().count())
         });
+
     FileProblem {
         file: source.name.clone(),
         line: number,

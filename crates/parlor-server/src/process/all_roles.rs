@@ -18,18 +18,21 @@ impl Server {
         starts: Starts,
     ) -> anyhow::Result<WorldRoles> {
         faults::begin(self);
+
         let store = self.parts.store.clone();
         let ending = self.shutdown().cancelled_owned();
         self.lifecycle.helper(async move {
             ending.await;
             store.hurry();
         });
+
         self.start("all", &[], None, None);
         record(self).await?;
         self.start_upkeep();
         if self.has_talks() {
             self.start_webhooks();
         }
+
         let chat = self.chat_parts(address.to_string(), None);
         Ok(WorldRoles { chat, bots, starts })
     }
@@ -48,18 +51,20 @@ impl Server {
     }
 }
 
-/// Records the run if that is wanted, starting where the recording ends, or from now.
+/// Records the run if a recording was requested, starting where the existing recording ends, or else from now.
 async fn record(server: &mut Server) -> anyhow::Result<()> {
     let parts = &mut server.parts;
     let (Some(recorder), Some(world)) = (parts.recorder.take(), parts.worlds.first()) else {
         return Ok(());
     };
+
     let store = parts.store.clone();
     let world = world.name.clone();
     let from = match recorder.last() {
         Some(last) => last,
         None => store.latest_change().await?,
     };
+
     let recording = recorder.run(store, world, from, server.shutdown());
     server.lifecycle.helper(recording);
     Ok(())

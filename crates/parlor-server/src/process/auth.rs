@@ -23,7 +23,7 @@ impl Server {
         Ok(AuthMode::Here(self.auth_service_with(key)?))
     }
 
-    /// Signs people in with the key of the data directory.
+    /// The sign-in service, using the signing key in the data directory.
     pub(crate) fn auth_service(&self) -> anyhow::Result<AuthService> {
         let key = SigningKey::load_or_make(&self.parts.settings.data_dir).context(
             "the key that signs access tokens can't be read or created (see --data-dir)",
@@ -38,7 +38,7 @@ impl Server {
         Ok(service.with_sign_up(settings.sign_up))
     }
 
-    /// What checks the tokens of those who have signed in.
+    /// The verifier of access tokens.
     pub fn auth(&self) -> anyhow::Result<Auth> {
         let auth = Auth::new(self.parts.store.clone(), self.parts.clock.clone());
         Ok(auth.with_issuer(self.parts.settings.issuer()?))

@@ -20,9 +20,9 @@ use tokio::time::sleep;
 use tokio_util::sync::CancellationToken;
 
 /// How often a process checks the catalogues for changes.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_EVERY: Duration = Duration::from_secs(1);
 /// The pause after a check is at least this multiple of the check's duration.
-const REST: u32 = 4;
+const PAUSE_FACTOR: u32 = 4;
 /// How many of a departed character's conversations are closed per page.
 const CLOSED_AT_ONCE: u32 = 200;
 
@@ -44,7 +44,7 @@ struct CatalogueState {
     has_lapsed_bots: bool,
 }
 
-/// The casts of worlds, with those who have joined them.
+/// The casts of worlds, including the characters who have joined them.
 pub struct Casts(Vec<CatalogueState>);
 
 impl Casts {
@@ -75,12 +75,14 @@ impl Casts {
         if self.0.iter().any(|known| known.world.has_bots()) {
             directories.extend(store.directory_versions().await?);
         }
+
         let mut changed = Vec::new();
         for known in &mut self.0 {
             let name = &known.world.name;
             let version = versions.get(name).copied().unwrap_or(0);
             let directory = directories.get(name).copied().unwrap_or(0);
             let is_new = version != known.version;
+
             // A concurrent change creates a later version, which is read next time.
             if is_new {
                 known
@@ -89,9 +91,10 @@ impl Casts {
                     .with_context(|| format!("the catalogue of '{}'", known.world.name))?;
                 known.version = version;
             }
-            let came_or_left = directory != known.directory
+
+            let bots_changed = directory != known.directory
                 || (known.has_lapsed_bots && !known.has_all_bots(store, now).await?);
-            if came_or_left {
+            if bots_changed {
                 known
                     .read_directory(store, now)
                     .await
@@ -99,7 +102,8 @@ impl Casts {
                 known.has_lapsed_bots = !known.has_all_bots(store, DateTime::UNIX_EPOCH).await?;
                 known.directory = directory;
             }
-            if is_new || came_or_left {
+
+            if is_new || bots_changed {
                 changed.push(known.joined());
             }
         }
@@ -110,8 +114,9 @@ impl Casts {
 impl CatalogueState {
     async fn read(&mut self, store: &dyn Store) -> anyhow::Result<()> {
         let listed = store.catalogue(&self.world.name).await?;
-        let there: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
-        self.cards.retain(|slug, _| there.contains(slug));
+        let listed_slugs: HashSet<_> = listed.iter().map(|listed| &listed.slug).collect();
+        self.cards.retain(|slug, _| listed_slugs.contains(slug));
+
         for listed in &listed {
             let slug = &listed.slug;
             if self.cards.get(slug).map(|(version, _)| *version) == Some(listed.version) {
@@ -121,6 +126,7 @@ impl CatalogueState {
             let Some(kept) = store.kept_card(&self.world.name, slug).await? else {
                 continue;
             };
+
             let card = Card::from_json(kept.card.as_bytes()).inspect_err(|error| {
                 tracing::warn!(world.name = %self.world.name, character.slug = %slug, %error,
                     "a card of the catalogue can't be read");
@@ -133,6 +139,7 @@ impl CatalogueState {
                     ..self.world.newcomer(slug.clone(), kept.address, &card)
                 })
             });
+
             self.cards.insert(slug.clone(), (kept.version, character));
         }
         Ok(())
@@ -158,6 +165,7 @@ impl CatalogueState {
                 return Ok(());
             };
             after = Some(last.name.clone());
+
             for bot in page {
                 let before = known.remove(&bot.name);
                 let foreign = bot.is_foreign();
@@ -176,7 +184,7 @@ impl CatalogueState {
         }
     }
 
-    /// The world with everybody who can join it.
+    /// The world, with all of the catalogue's characters and the bots that can join its cast.
     fn joined(&self) -> Arc<World> {
         let newcomers = self.cards.values().filter_map(|(_, who)| who.clone());
         let mut newcomers: Vec<_> = newcomers.collect();
@@ -184,6 +192,7 @@ impl CatalogueState {
         let newcomers = newcomers
             .into_iter()
             .chain(self.bots.values().map(|(_, bot)| bot.clone()));
+
         let (grown, refused) = self.world.with_newcomers(newcomers);
         for (slug, why) in refused {
             tracing::warn!(world.name = %grown.name, character.slug = %slug, %why,
@@ -215,12 +224,12 @@ impl CatalogueFollower {
         while let Some(()) = shutdown.run_until_cancelled(sleep(pause)).await {
             let began = Instant::now();
             self.look(None).await;
-            // Reading a large cast is slow, and in one someone is always joining or leaving.
-            pause = LOOK_EVERY.max(began.elapsed() * REST);
+            // Reading a large cast is slow, and in a large cast someone is always joining or leaving.
+            pause = CHECK_EVERY.max(began.elapsed() * PAUSE_FACTOR);
         }
     }
 
-    /// Runs one more world, given as its file defines it, and follows its catalogue. Returns it with its whole cast.
+    /// Adds a world, as its file defines it, and follows its catalogue. Returns the world with its whole cast.
     pub async fn add(&self, file: Arc<World>) -> anyhow::Result<Arc<World>> {
         let mut casts = self.casts.lock().await;
         let mut added = Casts::of(vec![file.clone()]);
@@ -235,8 +244,8 @@ impl CatalogueFollower {
     /// Stops running the world of this name.
     pub async fn remove(&self, name: &str) {
         let mut casts = self.casts.lock().await;
-        let is_it = |known: &mut CatalogueState| known.world.name.as_str() == name;
-        for known in casts.0.extract_if(.., is_it) {
+        let has_name = |known: &mut CatalogueState| known.world.name.as_str() == name;
+        for known in casts.0.extract_if(.., has_name) {
             self.runner.remove_world(&known.world.name);
         }
     }
@@ -256,6 +265,7 @@ impl CatalogueFollower {
                 return false;
             }
         };
+
         let mut is_known = true;
         for world in changed {
             let name = world.name.clone();
@@ -296,10 +306,12 @@ impl CatalogueFollower {
         };
         let left = left.filter(|who| !stays(who));
         let (bots, left): (Vec<_>, Vec<_>) = left.partition(|c| c.origin == Origin::Registered);
+
         if !bots.is_empty() {
             // Their inboxes are deleted by the process that hosted them or swept them out.
             self.bus.forget(&world.name, &gone);
         }
+
         for character in left {
             if self.closes && !world.has_chat() {
                 // Another character may have taken the name by now.

@@ -45,6 +45,7 @@ impl Server {
             turns: turns.clone(),
             others,
         };
+
         ChatParts {
             runner: self.parts.runner.clone(),
             relay: self.parts.relay_handle.clone(),
@@ -56,7 +57,7 @@ impl Server {
         }
     }
 
-    /// Starts the service by which people talk with one character. Its tasks end when its last handle is dropped.
+    /// Starts the service for one-to-one chats. Its tasks end when its last handle is dropped.
     pub(crate) fn start_chat(&self, parts: ChatParts) -> Arc<dyn Chat> {
         let (service, writing) = ChatService::new(parts, self.chat_options());
         self.lifecycle.vital("chat-ws", writing);
@@ -81,6 +82,7 @@ impl Server {
             self.shutdown(),
         );
         self.lifecycle.helper(rooms.clone().watch());
+
         if self.parts.store.keeps_lines() {
             let check_ins = CheckInWatch {
                 chats,
@@ -99,8 +101,8 @@ impl Server {
         }
     }
 
-    /// Has this process answer the chats of the worlds that name no inboxes for them. Every process that takes lines or
-    /// sweeps the outbox must.
+    /// Makes this process answer the chats of worlds that name no inboxes for them. Every process that accepts lines or
+    /// sweeps the outbox must call this.
     pub(crate) fn start_local_answers(&self, parts: &ChatParts) {
         for world in &self.parts.worlds {
             if has_talks(world) && !world.has_chat() && self.parts.store.keeps_lines() {

@@ -24,10 +24,10 @@ use parlor_workers::StepRunner;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// A program on this machine answers at once, or is not there.
+/// A local program answers quickly if it is running at all.
 const DISCOVERY_TIME_MAX: Duration = Duration::from_secs(3);
 const LIST_TIME_MAX: Duration = Duration::from_secs(15);
-/// The ends of addresses that name one request, where the base of all is wanted.
+/// Paths of individual API requests, which are stripped from an address to get the API's base.
 const REQUEST_PATHS: [&str; 7] = [
     "/chat/completions",
     "/completions",
@@ -45,7 +45,7 @@ pub struct LiveConnector {
     pub slot: Arc<ModelSlot>,
     pub runner: Arc<StepRunner>,
     pub clock: Arc<dyn Clock>,
-    /// What rebuilds the running worlds, or why they can't be rebuilt with another model.
+    /// The follower that rebuilds the running worlds, or the reason why they can't be rebuilt with another model.
     pub follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
 }
 
@@ -58,7 +58,7 @@ impl LiveConnector {
         }
     }
 
-    /// What would be kept if this model were connected.
+    /// The record that would be stored if this model were connected.
     fn candidate(
         &self,
         access: &ProviderAccess,
@@ -69,13 +69,14 @@ impl LiveConnector {
         let model = NamedModel::new(
             &access.provider,
             model.trim(),
-            given(access.address.as_deref()).map(base_of),
+            non_empty(access.address.as_deref()).map(base_of),
         );
         let model = model.map_err(|error| match error {
             SpecError::Url(why) => ConnectError::Invalid(format!("the address {why}")),
             other => ConnectError::Invalid(other.to_string()),
         })?;
-        let key = given(access.key.as_deref())
+
+        let key = non_empty(access.key.as_deref())
             .map(ProviderKey::new)
             .transpose();
         let key = key.map_err(|why| ConnectError::Invalid(format!("that is not a key: {why}")))?;
@@ -85,6 +86,7 @@ impl LiveConnector {
                 "the key in {variable} wins: give none here, or start the server without it"
             )));
         }
+
         let kept = current.config.connected_model();
         let kept = kept.filter(|kept| kept.model.shares_endpoint_with(&model));
         let key = key.or_else(|| kept?.key.clone());
@@ -104,7 +106,7 @@ impl LiveConnector {
         models::for_one_attempt(keys, options, self.clock.clone())
     }
 
-    async fn look_at(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
+    async fn probe(&self, title: &str, endpoint: NamedModel) -> Option<LocalProvider> {
         let clients = self.clients(ProviderKeys::default(), DISCOVERY_TIME_MAX);
         Some(LocalProvider {
             models: clients.list(&endpoint).ok()?.await.ok()?,
@@ -122,13 +124,15 @@ impl LiveConnector {
         let options = models::options(&self.slot.current().config);
         let model = models::for_one_attempt(keys, options, self.clock.clone()).get(&spec);
         let model = model.map_err(unusable)?;
+
         let worlds = self.runner.worlds().all();
         let world = worlds.iter().find(|world| models::uses_model(world));
         let world = world.or(worlds.first());
         let world = world.ok_or_else(|| ConnectError::Invalid("open a world first".to_owned()))?;
+
         let started = Instant::now();
         let answer = match try_out(&*model, world).await {
-            // If it was the stream that could not be read, the next reply or error comes whole.
+            // If the stream could not be parsed, the next reply or error is not streamed.
             Err(error) if error.kind == ModelFault::Garbage => try_out(&*model, world).await,
             answer => answer,
         };
@@ -137,6 +141,7 @@ impl LiveConnector {
             Err(error) if error.kind == ModelFault::Refused => None,
             Err(error) => return Err(failure(error)),
         };
+
         Ok(ModelTrial {
             reply: match key {
                 Some(key) => reply.map(|reply| key.hidden_in(&reply)),
@@ -146,20 +151,24 @@ impl LiveConnector {
         })
     }
 
-    /// Keeps the choice and rebuilds every world with it. All that can fail comes before the first change.
+    /// Stores the choice and rebuilds every world with it. Everything that can fail is checked before the first change.
     async fn switch(&self, connected: Option<ConnectedModel>) -> Result<(), ConnectError> {
         let follower = self.follower()?;
-        // While this is held no cast changes, so no world is replaced by an older one or with the older models.
+        // No cast changes while this lock is held, so no world is replaced by an older version or rebuilt with the old
+        // models.
         let _casts = follower.casts.lock().await;
+
         let worlds = self.runner.worlds().all();
         let next = self.slot.prepare(self.config_with(connected));
         let next = next.map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
         let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+
         save(&next.config)?;
         let model = next.config.settings.llm.clone();
         self.slot.replace(next);
+
         follower.runner.let_decide(deciders);
         for world in worlds.iter() {
             let runtime = (follower.recast)(world.clone()).map_err(invalid)?;
@@ -193,11 +202,13 @@ impl ModelConnector for LiveConnector {
                 Ok(())
             };
         }
+
         let current = self.slot.current();
         self.slot
             .switches
             .set(&world.name, uses_model, &current.config)
             .map_err(not_saved)?;
+
         let deciders = wiring::decision_models(&self.runner.worlds().all(), current.models.clone());
         self.runner.let_decide(deciders.map_err(invalid)?);
         tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");
@@ -214,6 +225,7 @@ impl ModelConnector for LiveConnector {
         });
         let worlds = self.runner.worlds().all();
         let scripted = worlds.iter().filter(|world| !takes_model(world));
+
         ModelStatus {
             model: spec.named().map(|named| DefaultModel {
                 provider: named.provider().to_string(),
@@ -233,13 +245,14 @@ impl ModelConnector for LiveConnector {
         let current = self.slot.current();
         let settings = &current.config.settings;
         let mut endpoints = local_endpoints(&settings.llm_local)?;
-        // Parlor lists its characters as models, and may be the one that has llama.cpp's port.
+        // Parlor lists its characters as models, and may itself be listening on llama.cpp's port.
         let own = format!("127.0.0.1:{}", settings.listen.port());
         endpoints.retain(|(_, endpoint)| endpoint.host() != own);
-        let looks = endpoints.into_iter();
-        let looks = looks.map(|(title, endpoint)| self.look_at(title, endpoint));
-        let looks: Vec<_> = looks.collect();
-        Ok(join_all(looks).await.into_iter().flatten().collect())
+
+        let probes = endpoints.into_iter();
+        let probes = probes.map(|(title, endpoint)| self.probe(title, endpoint));
+        let probes: Vec<_> = probes.collect();
+        Ok(join_all(probes).await.into_iter().flatten().collect())
     }
 
     async fn list(&self, access: &ProviderAccess) -> Result<Vec<String>, ConnectError> {
@@ -266,7 +279,7 @@ impl ModelConnector for LiveConnector {
 }
 
 /// A field of a form, unless it was left empty.
-fn given(text: Option<&str>) -> Option<&str> {
+fn non_empty(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
@@ -345,7 +358,7 @@ fn unusable(error: ClientBuildError) -> ConnectError {
     })
 }
 
-/// An error that the provider answered with already names its remedy.
+/// Converts a model's error and adds a remedy. An error that the provider returned already names its remedy.
 fn failure(error: ModelError) -> ConnectError {
     let remedy = match error.kind {
         ModelFault::Unreachable if error.message.contains("; ") => "",

@@ -13,9 +13,11 @@ pub fn begin(server: &Server) {
         }
         return;
     };
+
     for fault in worlds.iter().flat_map(|world| &world.faults) {
         switches.plan(*fault);
     }
+
     let shutdown = server.shutdown();
     server.lifecycle.helper(async move {
         shutdown.cancelled().await;

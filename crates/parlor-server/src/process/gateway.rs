@@ -15,8 +15,8 @@ use std::sync::Arc;
 use tokio::net::TcpListener;
 
 impl Server {
-    /// Starts the HTTP side as a role of its own. It takes the lines of chats itself unless there is a `chat-ws`, or
-    /// a world needs one.
+    /// Starts the HTTP side as a separate role. It accepts the lines of chats itself, unless there is a `chat-ws` or a
+    /// world needs one.
     pub(crate) fn start_gateway(
         &self,
         listener: TcpListener,
@@ -50,7 +50,8 @@ impl Server {
         mut options: GatewayOptions,
         chat: ChatParts,
     ) -> Talks {
-        // Also beside a `chat-ws`: people delete their chats here, and the processes that hold them are notified.
+        // The chat service is needed even if there is a `chat-ws`: people delete their chats here, and the processes
+        // that hold them are notified.
         options.chat = Some(self.start_chat(chat.clone()));
         options.rooms = Some(self.start_rooms(chat));
         if let Some(proxy) = options.upstreams.chat.clone() {
@@ -62,7 +63,7 @@ impl Server {
         let router = gateway.router();
         for world in &self.parts.worlds {
             if let Some(port) = world.trigger.port {
-                self.listen_too(port, &listener, &router);
+                self.listen_on_second_port(port, &listener, &router);
             }
         }
         self.serve("gateway", listener, router);
@@ -98,7 +99,7 @@ impl Server {
             quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),
             bus: parts.bus.clone(),
             director: parts.director.clone(),
-            // More at once would only wait their turn at the provider.
+            // More concurrent calls would only queue at the provider.
             completion: Arc::new(CompletionService::new(
                 parts.runner.clone(),
                 settings.llm_concurrency_max,
@@ -132,12 +133,13 @@ impl Server {
     }
 
     /// Also listens on a second port, if it is free and the first port was not left to the system to choose.
-    fn listen_too(&self, port: u16, listener: &TcpListener, router: &Router) {
+    fn listen_on_second_port(&self, port: u16, listener: &TcpListener, router: &Router) {
         let listen = self.parts.settings.listen;
         let first = listener.local_addr().map(|address| address.port());
         if listen.port() == 0 || first.is_ok_and(|first| first == port) {
             return;
         }
+
         let address = SocketAddr::new(listen.ip(), port);
         let router = router.clone();
         let shutdown = self.shutdown();

@@ -1,4 +1,4 @@
-//! Gauges that have to be polled: how much is waiting where. One process of a server polls them periodically and
+//! Gauges that have to be polled, such as the depths of queues. One process of a server polls them periodically and
 //! exposes them with its metrics.
 
 use parlor_model::World;
@@ -12,8 +12,8 @@ use tokio_util::sync::CancellationToken;
 
 const POLL_EVERY: Duration = Duration::from_secs(5);
 
-/// Only the inboxes of this many first members of a cast are reported: each is a separate series for the metrics
-/// collector, and there may be a million bots.
+/// Only the inboxes of a cast's first members are reported, up to this number: each is a separate series for the
+/// metrics collector, and there may be a million bots.
 const SHOWN_MAX: usize = 1_000;
 
 /// Exposes this process's role and version as a metric.

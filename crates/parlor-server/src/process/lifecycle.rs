@@ -18,7 +18,7 @@ const GRACE_PERIOD: Duration = Duration::from_secs(8);
 pub struct Lifecycle {
     pub tasks: TaskTracker,
     pub shutdown: CancellationToken,
-    /// The tasks and the shutdown of the process, if these are those of a part of it.
+    /// The task tracker and the shutdown token of the whole process, if this is the lifecycle of a part of it.
     whole: Option<(TaskTracker, CancellationToken)>,
     signals: Option<Arc<Mutex<[Signal; 2]>>>,
     /// Why the process is ending, if a vital task failed.
@@ -36,7 +36,7 @@ impl Lifecycle {
         })
     }
 
-    /// For a server inside another program, whose signals are its own.
+    /// A lifecycle for a server that is embedded in another program, which handles signals itself.
     pub(crate) fn without_signals() -> Self {
         Self {
             tasks: TaskTracker::new(),
@@ -47,7 +47,7 @@ impl Lifecycle {
         }
     }
 
-    /// The lifecycle of some tasks that can be ended before the process ends.
+    /// A lifecycle for a group of tasks that can be ended before the process ends.
     pub fn part(&self) -> Self {
         Self {
             tasks: TaskTracker::new(),
@@ -86,7 +86,7 @@ impl Lifecycle {
         let lifecycle = self.clone();
         self.helper(async move {
             let Err(error) = task.await else { return };
-            // A failure caused by the shutdown is not its reason.
+            // A failure during shutdown is not recorded as the reason for it.
             if lifecycle.shutdown.is_cancelled() {
                 tracing::error!(task = name, %error, "a vital task failed while it was ending");
                 return;
@@ -113,6 +113,7 @@ impl Lifecycle {
             self.shutdown.cancelled().await;
             return self.end_part().await;
         };
+
         let mut signals = signals.lock().await;
         let [interrupt, terminate] = &mut *signals;
         tokio::select! {
@@ -120,6 +121,7 @@ impl Lifecycle {
             _ = terminate.recv() => {}
             () = self.shutdown.cancelled() => {}
         }
+
         self.shutdown.cancel();
         self.tasks.close();
         tokio::select! {
@@ -155,7 +157,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_fails_after_the_end_was_asked_for_is_no_failure() {
+    async fn a_task_that_fails_during_shutdown_is_not_an_error() {
         let lifecycle = Lifecycle::new().unwrap();
         lifecycle.shutdown.cancel();
         lifecycle.vital("bots", async { Err("the bus is closed") });

@@ -1,4 +1,4 @@
-//! The language models that a process uses at the moment. Whatever builds a dialect reads them here.
+//! The language models that a process currently uses. Code that builds a dialect reads them from here.
 
 use crate::config::Config;
 use crate::process::models;
@@ -17,7 +17,7 @@ pub struct ConfiguredModels {
     pub models: Option<Arc<Models>>,
 }
 
-/// Holds the current models. Their usage goes to one meter, so budgets outlast a change.
+/// Holds the current models. They all share one usage meter, so budgets still apply after a change of model.
 pub struct ModelSlot {
     current: RwLock<Arc<ConfiguredModels>>,
     pub(super) switches: Arc<OwnLifeSwitches>,
@@ -67,7 +67,7 @@ impl ModelSlot {
         self.current().models.clone()
     }
 
-    /// Makes the models of other settings, without putting them to use.
+    /// Builds the models for other settings, without putting them to use.
     pub fn prepare(&self, config: Config) -> anyhow::Result<ConfiguredModels> {
         ConfiguredModels::new(
             config,
@@ -77,7 +77,7 @@ impl ModelSlot {
         )
     }
 
-    /// Dialects that are already built keep the models that they have.
+    /// Replaces the current models. Dialects that are already built keep their old ones.
     pub fn replace(&self, next: ConfiguredModels) {
         *self.current.write() = Arc::new(next);
     }

@@ -16,7 +16,7 @@ use parlor_ports::store::Store;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long a local model may take to begin, unless `llm_timeout` says. It may have to be loaded first.
+/// How long a local model may take to begin its reply, unless `llm_timeout` is set. It may have to be loaded first.
 const LOCAL_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// When a process uses language models.
@@ -39,7 +39,7 @@ pub fn assemble(
     Ok(wrapped(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
 }
 
-/// The models of a server, in some of whose worlds they speak only to people.
+/// The models of a server. In the `scripted` worlds they are used only to answer people.
 pub(super) fn for_server(
     config: &Config,
     scripted: ScriptedWorlds,
@@ -96,12 +96,14 @@ pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Model
                 None => "setting 'llm'".to_owned(),
             })?;
     }
+
     let mut models = Models::new(clients);
     if let Some(model) = embedding_model(settings)? {
         models = models
             .with_embeddings(&model)
             .context("setting 'embeddings'")?;
     }
+
     models
         .with_default(default)
         .with_sampling(settings.sampling())
@@ -118,6 +120,7 @@ pub(crate) fn embedding_model(settings: &Settings) -> anyhow::Result<Option<Name
     else {
         return Ok(None);
     };
+
     let spec: ModelSpec = text.parse().context("setting 'embeddings'")?;
     anyhow::ensure!(
         spec.named()
@@ -229,12 +232,14 @@ pub fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Opti
     (!names.is_empty()).then(|| names.join(", "))
 }
 
-/// Where there is a cost limit, refuses a model without a price that people talk with: it would count as free.
+/// If there is a cost limit, rejects any model that people talk with and that has no price, because it would count as
+/// free.
 pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Result<()> {
     let settings = &config.settings;
     if settings.limits.cost_per_person_day.is_none() {
         return Ok(());
     }
+
     let keys = config.keys()?;
     let for_people = worlds.iter().filter(|world| world.has_chat());
     let mut names = for_people
@@ -267,6 +272,7 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
             texts.push(text);
         }
     }
+
     match texts.as_slice() {
         [] if has_default(settings, keys) => {
             "scripted   (it stays so: no character has a dialect of kind llm with a model)"

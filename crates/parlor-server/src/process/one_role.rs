@@ -61,7 +61,7 @@ impl RoleName {
     }
 }
 
-/// What the flags of `parlor run` say about its role.
+/// The options that the flags of `parlor run` set for its role.
 pub struct RoleOptions {
     /// The characters, places or bots that it acts for; all if empty.
     pub names: Vec<String>,
@@ -69,7 +69,7 @@ pub struct RoleOptions {
     pub newcomers: bool,
     /// How many bots.
     pub count: Option<u32>,
-    /// That of the bots.
+    /// The dialect of the bots.
     pub dialect: Option<String>,
     pub starts: Starts,
     /// A supervisor's id for this process.
@@ -108,11 +108,12 @@ fn start_role(
     let mut trigger = None;
     let mut sign_in = None;
     let mut chat_endpoint = None;
+
     match role {
         RoleName::Gateway => {
             let chat = match deliveries {
-                Some((listener, address)) => receiving(server, listener, address),
-                None => outside(server),
+                Some((listener, address)) => chat_parts_with_deliveries(server, listener, address),
+                None => chat_parts_without_deliveries(server),
             };
             return server.start_gateway(listener, chat);
         }
@@ -165,23 +166,24 @@ fn start_role(
             chat_endpoint = Some(start_chat_ws(server, listener, address)?);
         }
         RoleName::Mind => {
-            let chat = outside(server);
+            let chat = chat_parts_without_deliveries(server);
             chat_worlds.for_each(|world| server.start_responder(world, &chat));
         }
         RoleName::Dispatcher => {
-            let chat = outside(server);
+            let chat = chat_parts_without_deliveries(server);
             server.start_webhooks();
             chat_worlds.for_each(|world| server.start_dispatcher(world, &chat));
         }
         RoleName::Relay => {
             server.start_upkeep();
-            server.start_local_answers(&outside(server));
-            // Without chat there is no dispatcher to send them.
+            server.start_local_answers(&chat_parts_without_deliveries(server));
+            // Without chat there is no dispatcher, which would otherwise send the webhooks.
             if server.has_talks() && !server.has_chat() {
                 server.start_webhooks();
             }
         }
     }
+
     let router = role_router(RoleListener {
         role: role.name(),
         store: parts.store.clone(),
@@ -213,7 +215,7 @@ fn start_chat_ws(
     deliveries: TcpListener,
     address: String,
 ) -> anyhow::Result<ChatEndpoint> {
-    let chat = receiving(server, deliveries, address);
+    let chat = chat_parts_with_deliveries(server, deliveries, address);
     server.start_local_answers(&chat);
     Ok(ChatEndpoint {
         worlds: server.parts.runner.worlds().clone(),
@@ -228,7 +230,11 @@ fn start_chat_ws(
 }
 
 /// The shared chat parts of a process to which others push updates on `deliveries`, which they reach at `address`.
-fn receiving(server: &Server, deliveries: TcpListener, address: String) -> ChatParts {
+fn chat_parts_with_deliveries(
+    server: &Server,
+    deliveries: TcpListener,
+    address: String,
+) -> ChatParts {
     let chat = server.chat_parts(address, Some(Arc::new(GrpcCourier::default())));
     let here = chat.here.clone();
     let courier = chat.courier.clone();
@@ -237,7 +243,7 @@ fn receiving(server: &Server, deliveries: TcpListener, address: String) -> ChatP
     chat
 }
 
-/// The shared chat parts of a process to which nothing is pushed, and which so needs no address.
-fn outside(server: &Server) -> ChatParts {
+/// The shared chat parts of a process that receives no updates, and therefore needs no address.
+fn chat_parts_without_deliveries(server: &Server) -> ChatParts {
     server.chat_parts(String::new(), Some(Arc::new(GrpcCourier::default())))
 }

@@ -1,8 +1,8 @@
-//! The limit of open files. A person whom a model answers takes two: their connection, and the call.
+//! The limit on open files. A person who is being answered by a model needs two: their connection and the model call.
 
 use rustix::process::{Resource, getrlimit, setrlimit};
 
-/// The most that macOS grants where it names no limit.
+/// The highest limit that macOS grants if it reports no hard limit.
 const WITHOUT_HARD_LIMIT: u64 = 10_240;
 
 /// Raises the limit as far as the system allows. Shells set 1,024 or 256, for the sake of programs that use `select`.

@@ -1,7 +1,7 @@
 //! The file that remembers which bundled worlds were opened.
 //!
-//! One data directory serves many ways to start. So each list is kept under the worlds that the server was started
-//! with: `{"friends": ["hogwarts"]}` adds nothing to `parlor up marla.toml`.
+//! One data directory can be used with different sets of worlds, so each list is stored under the worlds that the
+//! server was started with: `{"friends": ["hogwarts"]}` adds nothing to `parlor up marla.toml`.
 
 use crate::data_dir::replace_file;
 use anyhow::Context;

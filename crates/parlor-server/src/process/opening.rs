@@ -19,7 +19,7 @@ struct OpenerState {
     /// The process, with the worlds that it was started with.
     server: Server,
     roles: WorldRoles,
-    /// Read when they are first asked for, so that the start doesn't wait for them.
+    /// Loaded on first use, so that they don't delay startup.
     bundled: OnceCell<Vec<Arc<World>>>,
     /// The opened worlds in their order, each with its tasks. Held while one is opened or closed.
     open: Mutex<Vec<(String, Lifecycle)>>,
@@ -62,6 +62,7 @@ impl BundledWorlds for WorldOpener {
             tokio::task::spawn_blocking(all).await.unwrap_or_default()
         };
         let bundled = self.0.bundled.get_or_init(read).await;
+
         let running = self.0.server.parts.runner.worlds();
         let state = |world: &World| match running.get(&world.name) {
             Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
@@ -73,11 +74,11 @@ impl BundledWorlds for WorldOpener {
     }
 
     async fn open(&self, name: &str) -> Result<(), BundledWorldError> {
-        to_its_end(self.0.clone().open(name.to_owned())).await
+        run_to_completion(self.0.clone().open(name.to_owned())).await
     }
 
     async fn close(&self, name: &str) -> Result<(), BundledWorldError> {
-        to_its_end(self.0.clone().close(name.to_owned())).await
+        run_to_completion(self.0.clone().close(name.to_owned())).await
     }
 }
 
@@ -87,12 +88,14 @@ impl OpenerState {
         if self.is_fixed(&name) || open.iter().any(|(other, _)| *other == name) {
             return Ok(());
         }
+
         let tasks = self.start(&name).await?;
         let names = open.iter().map(|(name, _)| name).chain([&name]);
         if let Err(error) = self.remember(names) {
             self.stop(&name, &tasks).await;
             return Err(error);
         }
+
         tracing::info!(world.name = name, "a world was opened");
         open.push((name, tasks));
         Ok(())
@@ -103,10 +106,12 @@ impl OpenerState {
             return Err(BundledWorldError::Fixed);
         }
         check_is_bundled(&name)?;
+
         let mut open = self.open.lock().await;
         let Some(place) = open.iter().position(|(other, _)| *other == name) else {
             return Ok(());
         };
+
         let names = open.iter().map(|(name, _)| name);
         self.server
             .parts
@@ -115,6 +120,7 @@ impl OpenerState {
             .forget(&name)
             .map_err(refused)?;
         self.remember(names.filter(|other| **other != name))?;
+
         let (_, tasks) = open.remove(place);
         self.stop(&name, &tasks).await;
         tracing::info!(world.name = name, "a world was closed");
@@ -134,6 +140,7 @@ impl OpenerState {
             parts: parts.map_err(refused)?,
             lifecycle: self.server.lifecycle.part(),
         };
+
         if server.has_talks() && !self.server.has_talks() {
             server.start_webhooks();
         }
@@ -170,8 +177,8 @@ fn refused(error: anyhow::Error) -> BundledWorldError {
     BundledWorldError::Refused(format!("{error:#}"))
 }
 
-/// Spawned, so that a caller who leaves doesn't leave a world half open.
-async fn to_its_end(
+/// Runs the change in its own task, so that a cancelled caller doesn't leave a world half open.
+async fn run_to_completion(
     change: impl Future<Output = Result<(), BundledWorldError>> + Send + 'static,
 ) -> Result<(), BundledWorldError> {
     let ended = tokio::spawn(change).await;

@@ -1,4 +1,4 @@
-//! What a world's own life takes of its model, for the page and the banner.
+//! Estimates how much a world's own life uses its model, for the page and the banner.
 
 use crate::process::model_slot::ModelSlot;
 use crate::process::models;
@@ -12,11 +12,11 @@ use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
 use parlor_ports::usage::DailyLimits;
 use std::time::Duration;
 
-/// What a quick model takes for a call, and so the least that a line takes at any pace.
+/// How long a fast model takes for a call, which is the minimum time per line at any pace.
 const QUICK_CALL: Duration = Duration::from_millis(500);
 const HOUR: Duration = Duration::from_secs(3_600);
 
-/// `None` if the world has no life of its own, or no model for it.
+/// Describes a world's own life. `None` if the world has none, or no model for it.
 pub(super) fn of(
     engine: &Engine,
     slot: &ModelSlot,
@@ -29,17 +29,20 @@ pub(super) fn of(
     {
         return None;
     }
+
     let mode = match slot.switches.mode(&world.name, &current.config) {
         OwnLifeMode::AsStarted if world.trigger.when_watched == WhenWatched::Model => {
             OwnLifeMode::Model
         }
         mode => mode,
     };
+
     let groups = engine.travel().map(|travel| travel.groups);
-    let at_once = groups.or(engine.bots().map(|bots| bots.count)).unwrap_or(1);
-    let calls = (HOUR * at_once)
+    let concurrent_speakers = groups.or(engine.bots().map(|bots| bots.count)).unwrap_or(1);
+    let calls = (HOUR * concurrent_speakers)
         .as_millis()
         .div_ceil(pace.max(QUICK_CALL).as_millis());
+
     Some(OwnLife {
         mode,
         can_switch,
@@ -50,7 +53,7 @@ pub(super) fn of(
     })
 }
 
-/// What a world will spend by itself; `None` if it can't.
+/// Describes the model calls that a world makes by itself; `None` if it can't make any.
 pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<String> {
     let runtime = parts.runner.runtime(&world.name)?;
     let pace = wiring::pace_of(&parts.settings, world);
@@ -61,6 +64,7 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         parts.model_follower.is_ok(),
     )?;
     let name = &world.name;
+
     if life.mode == OwnLifeMode::Scripted {
         let how = if life.can_switch {
             "on the page"
@@ -71,6 +75,7 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
             "{name}: only for people; its own life is scripted until it is switched on {how}"
         ));
     }
+
     let is_endless = world.travels()
         || world.has_bots()
         || starts == Starts::Endless
@@ -83,6 +88,7 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         Some(_) => "a call for each line of a conversation that is started".to_owned(),
         None => "a call for each conversation of its schedule".to_owned(),
     };
+
     let tokens_max = DailyLimits::of(world).for_own_life().tokens_max;
     let limit = match (life.calls_per_day_max.map(grouped), tokens_max.map(grouped)) {
         (Some(calls), _) => format!("at most {calls} a day, and the rest is kept for people"),

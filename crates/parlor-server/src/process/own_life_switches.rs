@@ -1,4 +1,4 @@
-//! In which worlds the operator lets characters use the model among themselves, and the file that remembers it.
+//! Records in which worlds the operator lets characters use the model among themselves, and stores that in a file.
 
 use crate::config::Config;
 use crate::data_dir::replace_file;
@@ -21,7 +21,7 @@ pub(crate) struct OwnLifeSwitches {
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct OwnLifeChoice {
-    /// It holds for this model only: another may have another price.
+    /// The choice applies only to this model, because another may have a different price.
     model: String,
     uses_model: bool,
 }
@@ -44,17 +44,19 @@ impl OwnLifeSwitches {
         }
     }
 
-    /// The operator's choice. Without one, nothing that a click has brought about spends by itself.
+    /// The operator's choice. Without one, a world makes no model calls by itself if it was opened, or the model was
+    /// connected, on the page.
     pub(super) fn mode(&self, world: &Slug, config: &Config) -> OwnLifeMode {
         let chosen = self.chosen.read();
         let choice = chosen
             .get(world.as_str())
             .filter(|choice| choice.model == model_of(config));
-        let is_clicked = config.connected_model().is_some() || self.opened.read().contains(world);
+        let was_set_up_on_page =
+            config.connected_model().is_some() || self.opened.read().contains(world);
         match choice {
             Some(choice) if choice.uses_model => OwnLifeMode::Model,
             None if config.settings.when_watched == Some(WhenWatched::Model) => OwnLifeMode::Model,
-            None if !is_clicked => OwnLifeMode::AsStarted,
+            None if !was_set_up_on_page => OwnLifeMode::AsStarted,
             _ => OwnLifeMode::Scripted,
         }
     }
@@ -84,7 +86,7 @@ impl OwnLifeSwitches {
         self.change(BTreeMap::clear)
     }
 
-    /// Nothing changes unless it is saved.
+    /// Applies a change and saves it. If saving fails, nothing changes.
     fn change(
         &self,
         change: impl FnOnce(&mut BTreeMap<String, OwnLifeChoice>),
@@ -104,7 +106,8 @@ impl OwnLifeSwitches {
     }
 }
 
-/// The same model counts as another when the command line names it, so that a command does what it says.
+/// Identifies the model that a choice applies to. A model named on the command line counts as different from the same
+/// model connected on the page, so that an earlier choice doesn't override the command.
 fn model_of(config: &Config) -> String {
     let origin = config.connected_model().map_or("set", |_| "connected");
     format!("{} ({origin})", config.settings.llm)

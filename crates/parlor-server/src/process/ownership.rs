@@ -11,7 +11,7 @@ use tokio::time::Instant;
 
 /// How long a killed process may still appear to be connected.
 const GONE_WITHIN: Duration = Duration::from_secs(12);
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const CHECK_EVERY: Duration = Duration::from_millis(100);
 
 /// Claims the worlds' resources on the bus for a store, which must already be migrated.
 ///
@@ -21,25 +21,27 @@ pub async fn claim(bus: &dyn Bus, store: &dyn Store, worlds: &[Arc<World>]) -> a
     if !bus.capabilities().shared {
         return Ok(());
     }
+
     let identity = store.identity().await?;
     let until = Instant::now() + GONE_WITHIN;
     for world in worlds {
         let is_taken = async || match bus.claim(&world.owner_mark(), &identity).await? {
             Ownership::Ours => Ok(false),
             Ownership::Theirs => Ok(true),
-            Ownership::Nobodys => is_read(bus, world).await,
+            Ownership::Nobodys => has_consumers(bus, world).await,
             Ownership::Unknown(why) => {
                 tracing::warn!(world.name = %world.name, why,
                     "can't see whether a server with another store takes this world's messages");
                 Ok(false)
             }
         };
+
         while is_taken().await? {
             // The owner may be this process's predecessor, whose in-memory store ended with it.
             if !identity.passing || Instant::now() >= until {
                 bail!(refusal(world));
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(CHECK_EVERY).await;
         }
     }
     Ok(())
@@ -62,7 +64,7 @@ fn refusal(world: &World) -> String {
 pub async fn take_over(bus: &dyn Bus, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     let until = Instant::now() + GONE_WITHIN;
     for world in worlds {
-        while is_read(bus, world).await? {
+        while has_consumers(bus, world).await? {
             if Instant::now() >= until {
                 bail!(
                     "a server still reads what '{}' has on this broker: stop it first, or give this one names \
@@ -70,14 +72,14 @@ pub async fn take_over(bus: &dyn Bus, worlds: &[Arc<World>]) -> anyhow::Result<(
                     world.name
                 );
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(CHECK_EVERY).await;
         }
         bus.disown(&world.owner_mark()).await?;
     }
     Ok(())
 }
 
-async fn is_read(bus: &dyn Bus, world: &World) -> PortResult<bool> {
+async fn has_consumers(bus: &dyn Bus, world: &World) -> PortResult<bool> {
     let inboxes = world.topology().inboxes.into_iter();
     let names: Vec<_> = inboxes.map(|binding| binding.inbox).collect();
     let inboxes = bus.inboxes(&names).await?;

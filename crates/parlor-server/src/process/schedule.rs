@@ -27,6 +27,7 @@ impl Server {
             }
             return Ok(());
         };
+
         let parts = &self.parts;
         let authors = current_authors(world.clone(), parts.models.clone());
         let source = topics::source(&rules.pool, &world.about, authors.clone());
@@ -41,13 +42,14 @@ impl Server {
             clock: parts.clock.clone(),
             contact: parts.runner.contact.clone(),
         };
+
         self.lifecycle.helper(role.run(self.shutdown()));
         Ok(())
     }
 }
 
 fn current_authors(world: Arc<World>, models: Arc<ModelSlot>) -> CurrentAuthors {
-    // The world's dialects were built from the same models, which would have failed in the same way.
+    // This can't fail: the world's dialects were built from the same models, and would have failed first.
     Arc::new(move || registry::authors(&world, models.models().as_deref()).unwrap_or_default())
 }
 

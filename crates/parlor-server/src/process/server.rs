@@ -32,8 +32,9 @@ impl Server {
         !self.parts.settings.listen.ip().is_loopback()
     }
 
-    /// Announces this process to the others, and starts the tasks that every role needs. `names` are those that it
-    /// acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from others.
+    /// Announces this process to the others, and starts the tasks that every role needs. `names` are the characters or
+    /// places that it acts for, `place` is a supervisor's id for it, and `deliveries` is where it receives updates from
+    /// others.
     pub fn start(
         &mut self,
         role: &str,
@@ -86,24 +87,27 @@ impl Server {
         }
     }
 
-    /// Starts what one process does for a whole server: indexing words, retention, and polling gauges.
+    /// Starts the tasks that one process runs for the whole server: indexing words, retention, and polling gauges.
     pub(crate) fn start_upkeep(&self) {
         let store = self.parts.store.clone();
         let bus = self.parts.bus.clone();
         let indexing = indexer::run(store.clone(), self.parts.clock.clone(), self.shutdown());
         self.lifecycle.helper(indexing);
+
         let worlds = self.parts.runner.worlds().clone();
         let clock = self.parts.clock.clone();
         let retention =
             RetentionRole::new(store.clone(), clock.clone(), self.parts.retention.clone());
         self.lifecycle
             .helper(retention.run(worlds.clone(), self.shutdown()));
+
         let watch = StoreWatch {
             store: store.clone(),
             clock,
             capacity_bytes: self.parts.settings.store_capacity_bytes,
         };
         self.lifecycle.helper(watch.run(self.shutdown()));
+
         let polling = gauges::poll(worlds, bus, store, self.shutdown());
         self.lifecycle.helper(polling);
     }

@@ -1,4 +1,4 @@
-//! The core of every process, also of those that tests and benchmarks run on adapters of their own.
+//! The core of every process, including those that tests and benchmarks run with their own adapters.
 
 use parlor_model::Clock;
 use parlor_ports::bus::Bus;
@@ -7,7 +7,7 @@ use parlor_ports::store::Store;
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use std::sync::Arc;
 
-/// What takes steps, sends what they commit, and starts conversations.
+/// The parts that run steps, send what the steps commit, and start conversations.
 pub struct StepParts {
     pub runner: Arc<StepRunner>,
     /// Not running yet.
@@ -17,7 +17,7 @@ pub struct StepParts {
 }
 
 impl StepParts {
-    /// With `sweeps`, the relay also sends the outbox rows that nobody else does.
+    /// Builds the parts. With `sweeps`, the relay also sends the outbox rows that no other process is sending.
     pub fn new(
         runtimes: Vec<WorldRuntime>,
         store: Arc<dyn Store>,

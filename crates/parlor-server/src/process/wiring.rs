@@ -61,12 +61,12 @@ pub struct ServerParts {
     pub relay_handle: RelayHandle,
     pub director: Arc<dyn Director>,
     pub models: Arc<ModelSlot>,
-    /// What rebuilds the worlds when a model is connected, or why none can be.
+    /// The follower that rebuilds the worlds when a model is connected, or the reason why none can be connected.
     pub model_follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
     /// Records the usage of language models.
     pub meter: Arc<UsageMeter>,
     pub recorder: Option<Recorder>,
-    /// Lets casts grow; absent in a recorded run.
+    /// Adds the catalogue's characters to the casts; absent in a recorded run.
     pub follower: Option<Arc<CatalogueFollower>>,
     pub metrics: Arc<Registry>,
     pub retention: RetentionPolicy,
@@ -75,7 +75,7 @@ pub struct ServerParts {
 }
 
 impl ServerParts {
-    /// The same parts, without those that a process has only once.
+    /// Clones the shared parts, leaving out those that exist only once per process.
     pub(crate) fn handles(&self) -> Self {
         Self {
             connections: self.connections.clone(),
@@ -112,7 +112,7 @@ pub struct ProcessKind<'a> {
     pub worlds: &'a [String],
     /// Roles run apart, so bus and store must be shared.
     pub apart: bool,
-    /// Looks for RabbitMQ on this machine where no bus is set.
+    /// Looks for RabbitMQ on this machine if no bus is set.
     pub tries_usual_broker: bool,
     /// Sweeps the outbox.
     pub sweeps: bool,
@@ -121,7 +121,7 @@ pub struct ProcessKind<'a> {
     pub record: Option<&'a Path>,
     /// Lets faults be switched on.
     pub has_faults: bool,
-    /// They speak in place of the worlds' dialects of the same names.
+    /// Dialects that replace the worlds' dialects of the same names.
     pub own_dialects: BuiltDialects,
 }
 
@@ -131,12 +131,14 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     if purpose.tries_usual_broker && !config.is_set("bus") {
         USUAL_BROKER.clone_into(&mut settings.bus);
     }
+
     let cache = resolve::cache(&settings)?;
     let mut files = settings.bus_prefix.on(worlds::load_all(purpose.worlds)?);
     check_own_dialects(&purpose.own_dialects, &files)?;
     let metrics = telemetry::metrics();
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
+
     let faults = purpose
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
@@ -147,6 +149,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     .await?;
     migrate(&*store, purpose.no_migrate).await?;
     let retention = config.retention_policy(&*store).await?;
+
     let is_old_store = store.predates_guests().await?;
     for (world, name) in files.iter_mut().zip(purpose.worlds) {
         // An upgrade brings new bundled worlds, and must not admit guests on its own.
@@ -155,6 +158,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     }
     record_retention(&retention, &*store, &files, &*clock).await;
     warn_of_changed_issuer(&settings, &*store).await?;
+
     let mut casts = Casts::of(files.clone());
     let mut worlds = files.clone();
     let with_bots = worlds.iter().find(|world| world.has_bots());
@@ -164,6 +168,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
             world.name
         );
     }
+
     // A recording holds its world's files, but neither the catalogue nor what people say to characters.
     let grows = purpose.record.is_none() || files.iter().all(|world| world.has_chat());
     if grows {
@@ -173,12 +178,14 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
             }
         }
     }
+
     let mut bus = resolve::waiting(wait, || resolve::bus(&settings, &store, clock.clone())).await?;
     if let Some(switches) = faults {
         bus = Arc::new(FaultyBus::new(bus, switches));
-        // A fault can only strike a line that takes the bus.
+        // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
+
     if purpose.apart && settings.rooms_by_mind && settings.cache == "memory" {
         bail!(
             "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
@@ -208,13 +215,16 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
             cache.capabilities().name
         );
     }
+
     ownership::claim(&*bus, &*store, &worlds).await?;
     for (world, own) in worlds.iter_mut().zip(&files) {
         declare(&*bus, world, own).await?;
     }
+
     models::check_prices(&worlds, config)?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
+
     let recorded = purpose.record.map_or(Ok(None), recording::header_in)?;
     if let Some(recorded) = &recorded {
         for world in &mut worlds {
@@ -225,6 +235,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         Some(header) => vec![header.seed; worlds.len()],
         None => worlds.iter().map(|w| seed_of(&settings, w)).collect(),
     };
+
     let recast = recast(
         &settings,
         &worlds,
@@ -234,6 +245,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     );
     let runtimes = worlds.iter().cloned().map(&recast);
     let mut runtimes = runtimes.collect::<anyhow::Result<Vec<_>>>()?;
+
     let mut recorder = None;
     if let Some(path) = purpose.record {
         let [name] = purpose.worlds else {
@@ -254,6 +266,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         runtimes.push(runtime);
         recorder = Some(opened);
     }
+
     let StepParts {
         runner,
         relay,
@@ -267,6 +280,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         purpose.sweeps,
     );
     runner.let_decide(decision_models(&worlds, models.models())?);
+
     let follower = grows.then(|| {
         Arc::new(CatalogueFollower {
             store: store.clone(),
@@ -286,6 +300,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         Some(follower) if recorder.is_none() => Ok(follower.clone()),
         _ => Err(ConnectObstacle::Recording),
     };
+
     Ok(ServerParts {
         connections: ConnectionCounter::default(),
         settings,
@@ -321,7 +336,7 @@ async fn warn_of_changed_issuer(settings: &Settings, store: &dyn Store) -> anyho
 }
 
 /// Records the retention that this process asks for, before its worlds write anything. A failure doesn't stop the
-/// process, because the role that deletes tries again first.
+/// process, because the retention role retries before it deletes anything.
 async fn record_retention(
     policy: &RetentionPolicy,
     store: &dyn Store,
@@ -333,19 +348,22 @@ async fn record_retention(
     }
 }
 
-/// Adds a bundled world to a running process, under the rules of its start. Returns the parts for that world's roles.
+/// Adds a bundled world to a running process, with the same rules as at startup. Returns the parts for that world's
+/// roles.
 pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result<ServerParts> {
     let follower = parts.follower.as_ref().context("this run is recorded")?;
     let mut files = parts
         .settings
         .bus_prefix
         .on(vec![worlds::load_bundled(name)?]);
+
     let may_invite = !parts.store.predates_guests().await?;
     for file in &mut files {
         prepare(file, &parts.settings, &*parts.store, may_invite)?;
         fits(file, parts.bus.capabilities())?;
     }
     models::check_prices(&files, &parts.models.current().config)?;
+
     ownership::claim(&*parts.bus, &*parts.store, &files).await?;
     record_retention(&parts.retention, &*parts.store, &files, &*parts.clock).await;
 
@@ -354,6 +372,7 @@ pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result
         parts.models.switches.note_opened(&file.name);
         worlds.push(follower.add(file).await?);
     }
+
     // Held so that no other model is connected between reading the models and handing them over.
     let _casts = follower.casts.lock().await;
     let deciders = decision_models(&parts.runner.worlds().all(), parts.models.models())?;
@@ -364,8 +383,8 @@ pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result
     })
 }
 
-/// Checks that the store serves a world, and applies the settings that overrule its file. Without `may_invite` it
-/// admits guests only if a setting says so.
+/// Checks that the store supports a world, and applies the settings that override its file. Without `may_invite`, the
+/// world admits guests only if a setting says so.
 fn prepare(
     world: &mut Arc<World>,
     settings: &Settings,
@@ -375,6 +394,7 @@ fn prepare(
     if !store.keeps_lines() {
         check_needs_no_lines(world)?;
     }
+
     let world = Arc::make_mut(world);
     let guests = settings
         .guests
@@ -439,7 +459,7 @@ pub(crate) fn decision_models(
     Ok(decision_models)
 }
 
-/// The seed in force: setting, then world, then a new one.
+/// The seed to use: the setting, or else the world's, or else a random one.
 pub fn seed_of(settings: &Settings, world: &World) -> u64 {
     settings
         .seed
@@ -447,7 +467,7 @@ pub fn seed_of(settings: &Settings, world: &World) -> u64 {
         .unwrap_or_else(|| random_id().as_u64_pair().0 >> 12)
 }
 
-/// The pause in force: setting, then world, then a second.
+/// The pause between lines: the setting, or else the world's, or else one second.
 pub fn pace_of(settings: &Settings, world: &World) -> Duration {
     settings
         .pace
@@ -455,7 +475,7 @@ pub fn pace_of(settings: &Settings, world: &World) -> Duration {
         .map_or(PACE_DEFAULT, Pace::duration)
 }
 
-/// Refuses a dialect that nobody could speak.
+/// Rejects a custom dialect that no world declares.
 fn check_own_dialects(own: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     for name in own.keys() {
         if !worlds.iter().any(|world| world.dialects.contains_key(name)) {
@@ -510,8 +530,8 @@ pub async fn bind(address: SocketAddr) -> anyhow::Result<TcpListener> {
     })
 }
 
-/// Binds the port that its world file gives a place. `None` if it has none, or that is taken: travellers arrive by
-/// the bus, so the place does its work at any port.
+/// Binds the port that the world file gives a place. Returns `None` if it has none or the port is taken. That is
+/// harmless, because travellers arrive over the bus, so the place works on any port.
 pub fn bind_place(place: &Place, ip: IpAddr) -> Option<TcpListener> {
     let address = SocketAddr::new(ip, place.port?);
     let bind = || {
@@ -537,6 +557,7 @@ pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
         data_dir::mend(dir);
         return Ok(None);
     }
+
     data_dir::make(dir)?;
     let path = dir.join(data_dir::LOCK_FILE);
     let file =

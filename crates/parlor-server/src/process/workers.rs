@@ -22,7 +22,7 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub struct WorldRoles {
     pub chat: ChatParts,
-    /// How many bots are started, in place of what a world says.
+    /// How many bots to start, overriding the world's number.
     pub bots: Option<u32>,
     pub starts: Starts,
 }
@@ -37,6 +37,7 @@ impl Server {
                 self.start_dispatcher(world, &roles.chat);
                 continue;
             }
+
             self.start_cast(world, CastFilter::All);
             self.start_places(world, &[])?;
             if world.has_bots() {
@@ -59,7 +60,7 @@ impl Server {
         bots.map_or(0, |bots| bots.count)
     }
 
-    /// What every role that runs steps is given.
+    /// The handles that every role that runs steps needs.
     fn step_handles(&self) -> (Arc<StepRunner>, Arc<dyn Bus>, RelayHandle) {
         let relay = self.parts.relay_handle.clone();
         (self.parts.runner.clone(), self.parts.bus.clone(), relay)
@@ -116,6 +117,7 @@ impl Server {
                 inboxes.push(inbox);
             }
         }
+
         let role = self.role_factory().role(world.clone(), inboxes);
         self.lifecycle.vital("character", role.run(self.shutdown()));
         Ok(())
@@ -147,10 +149,12 @@ impl Server {
             [] => world.places.iter().collect(),
             _ => names.iter().map(find).collect::<anyhow::Result<_>>()?,
         };
+
         for place in chosen {
             let role = place_role(world, place, self.role_factory());
             self.lifecycle.vital("place", role.run(self.shutdown()));
         }
+
         // A process that serves all places already knows that they are up.
         if !names.is_empty() {
             let (runner, _, relay) = self.step_handles();
@@ -174,6 +178,7 @@ impl Server {
         if count < named {
             bail!("there are {named} names for {count} bots: leave --count out, or raise it");
         }
+
         if let Some(dialect) = &dialect
             && !world.dialects.contains_key(dialect)
         {
@@ -184,6 +189,7 @@ impl Server {
                 known.join(", ")
             );
         }
+
         let options = BotsOptions {
             world: world.name.clone(),
             count,
@@ -213,29 +219,32 @@ impl Server {
         })
     }
 
-    /// Looks after the directory of a world, and serves its API for bots on the bus.
+    /// Starts the role that maintains a world's directory, and serves the API for bots on the bus.
     pub(crate) fn start_directory(&self, world: &World) {
         let served = BotApiRole {
             world: world.name.clone(),
             api: self.bot_service(),
         };
+
         self.lifecycle.vital("desk", served.run(self.shutdown()));
         let (runner, bus, _) = self.step_handles();
         let role = DirectoryRole::new(world.name.clone(), runner, bus);
         self.lifecycle.helper(role.run(self.shutdown()));
     }
 
-    /// Keeps a world going as its trigger says, or as it is asked to.
+    /// Starts the role that begins conversations in a world, according to its trigger and to `starts`.
     pub(crate) fn start_jobs(&self, world: &World, starts: Starts) {
-        // Bots begin by themselves, and suspects would print their clues.
+        // Bots start conversations themselves, and a mystery's suspects would reveal their clues.
         if world.has_chat() || world.has_bots() || world.plot.mystery.is_some() {
             return;
         }
+
         let always = world.trigger.start == TriggerStart::Always || starts == Starts::Endless;
         // A world with a schedule waits for its scheduled times.
         if world.trigger.start == TriggerStart::Cron || (!always && starts == Starts::None) {
             return;
         }
+
         let role = JobsRole {
             world: world.name.clone(),
             travels: world.travels(),

@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_latest_lines_are_kept_within_the_size() {
+    fn the_log_keeps_the_latest_lines_within_its_size_limit() {
         let dir = tempfile::tempdir().unwrap();
         let log = LogFile::new(&dir.path().join("logs/parlor.log"), 40).unwrap();
         for line in 100..199 {

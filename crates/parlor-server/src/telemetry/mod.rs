@@ -22,6 +22,7 @@ pub fn logs(filter: &str, format: LogFormat, file: Option<LogFile>) -> anyhow::R
         || BoxMakeWriter::new(std::io::stderr),
         |file| BoxMakeWriter::new(Arc::new(file)),
     );
+
     let filter = EnvFilter::try_new(targets::resolve_aliases(filter))
         .with_context(|| format!("log filter '{filter}': write a level (info) or target=level"))?;
     let builder = tracing_subscriber::fmt()
@@ -41,10 +42,10 @@ pub(crate) fn metrics() -> Arc<Registry> {
 }
 
 fn install_metrics() -> Arc<Registry> {
-    let figures = MetricsRecorder::new();
+    let recorder = MetricsRecorder::new();
     let mut registry = Registry::default();
-    registry.register_collector(Box::new(figures.clone()));
-    if metrics::set_global_recorder(figures).is_err() {
+    registry.register_collector(Box::new(recorder.clone()));
+    if metrics::set_global_recorder(recorder).is_err() {
         tracing::info!("metrics go to this program's own recorder, not to /metrics");
     }
     parlor_telemetry::metric::describe();

@@ -35,20 +35,20 @@ pub(super) struct MetricsRecorder(Arc<MetricStore>);
 struct MetricStore {
     values: Registry<Key, MetricStorage>,
     /// Each metric's description.
-    meanings: RwLock<HashMap<String, SharedString>>,
+    descriptions: RwLock<HashMap<String, SharedString>>,
 }
 
 impl MetricsRecorder {
     pub(super) fn new() -> Self {
         Self(Arc::new(MetricStore {
             values: Registry::new(MetricStorage),
-            meanings: RwLock::default(),
+            descriptions: RwLock::default(),
         }))
     }
 
-    fn describe(&self, name: &KeyName, meaning: SharedString) {
+    fn describe(&self, name: &KeyName, description: SharedString) {
         let name = name.as_str().to_owned();
-        self.0.meanings.write().insert(name, meaning);
+        self.0.descriptions.write().insert(name, description);
     }
 
     /// All metrics, sorted by name and labels.
@@ -72,16 +72,16 @@ impl MetricsRecorder {
 }
 
 impl metrics::Recorder for MetricsRecorder {
-    fn describe_counter(&self, name: KeyName, _: Option<Unit>, meaning: SharedString) {
-        self.describe(&name, meaning);
+    fn describe_counter(&self, name: KeyName, _: Option<Unit>, description: SharedString) {
+        self.describe(&name, description);
     }
 
-    fn describe_gauge(&self, name: KeyName, _: Option<Unit>, meaning: SharedString) {
-        self.describe(&name, meaning);
+    fn describe_gauge(&self, name: KeyName, _: Option<Unit>, description: SharedString) {
+        self.describe(&name, description);
     }
 
-    fn describe_histogram(&self, name: KeyName, _: Option<Unit>, meaning: SharedString) {
-        self.describe(&name, meaning);
+    fn describe_histogram(&self, name: KeyName, _: Option<Unit>, description: SharedString) {
+        self.describe(&name, description);
     }
 
     fn register_counter(&self, key: &Key, _: &Metadata<'_>) -> Counter {
@@ -108,15 +108,16 @@ impl Collector for MetricsRecorder {
                 continue;
             };
             let name = key.name();
-            let meaning = self.0.meanings.read().get(name).cloned();
-            let meaning = meaning.unwrap_or_else(|| name.to_owned().into());
+            let description = self.0.descriptions.read().get(name).cloned();
+            let description = description.unwrap_or_else(|| name.to_owned().into());
             // The encoders add the suffix back where it belongs.
             let name = name.strip_suffix("_total").unwrap_or(name);
+
             let mut family_encoder =
-                encoder.encode_descriptor(name, &meaning, None, first.metric_type())?;
-            for (key, figure) in family {
+                encoder.encode_descriptor(name, &description, None, first.metric_type())?;
+            for (key, sample) in family {
                 let labels: Vec<_> = key.labels().map(|l| (l.key(), l.value())).collect();
-                figure.encode(family_encoder.encode_family(&labels)?)?;
+                sample.encode(family_encoder.encode_family(&labels)?)?;
             }
         }
         Ok(())
@@ -230,10 +231,10 @@ mod tests {
     use prometheus_client::encoding::{prometheus_text, text};
     use prometheus_client::registry::Registry;
 
-    /// Figures of every kind, in the text format and in that of OpenMetrics.
+    /// Encodes metrics of every kind, in Prometheus's text format and in OpenMetrics.
     fn told() -> (String, String) {
-        let figures = MetricsRecorder::new();
-        metrics::with_local_recorder(&figures, || {
+        let recorder = MetricsRecorder::new();
+        metrics::with_local_recorder(&recorder, || {
             metric::describe();
             metrics::counter!(metric::MOVES, "by" => "script").increment(2);
             metrics::counter!(metric::MOVES, "by" => "hand").increment(1);
@@ -246,8 +247,9 @@ mod tests {
             exemplar::of(Uuid::from_u128(9), || seconds().record(2.0));
             seconds().record(0.5);
         });
+
         let mut registry = Registry::default();
-        registry.register_collector(Box::new(figures));
+        registry.register_collector(Box::new(recorder));
         let mut plain = String::new();
         let mut open = String::new();
         prometheus_text::encode(&mut plain, &registry).unwrap();
@@ -256,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_keep_their_names_in_both_formats() {
+    fn metrics_have_the_same_names_in_both_formats() {
         let (plain, open) = told();
         for told in [&plain, &open] {
             for line in [
@@ -278,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bucket_names_one_trace_of_each_second() {
+    fn a_bucket_keeps_one_exemplar_per_second() {
         let (plain, open) = told();
         let exemplar_of = |bound: &str| {
             let bucket = format!("parlor_dialect_seconds_bucket{{le=\"{bound}\"");

@@ -26,7 +26,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_longest_alias_counts_and_other_targets_stay() {
+    fn the_longest_matching_alias_is_used_and_other_targets_are_unchanged() {
         assert_eq!(
             resolve_aliases("warn,parlor_roles=info,parlor_roles::stage=debug,parlor_bus=off"),
             "warn,parlor_workers=info,parlor_workers::step=debug,parlor_bus=off"

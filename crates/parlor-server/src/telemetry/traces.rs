@@ -21,7 +21,7 @@ use std::time::Duration;
 use uuid::Uuid;
 
 /// The default limit on spans waiting to be sent: a few seconds' worth for a busy process.
-const WAITING_MAX: usize = 65_536;
+const QUEUE_SIZE_MAX: usize = 65_536;
 /// The default number of spans per request.
 const BATCH_MAX: usize = 2_048;
 /// How long a stopping process waits for its last spans to be sent.
@@ -40,13 +40,15 @@ pub fn install(service: &str, bus: &str) -> anyhow::Result<()> {
             "OTEL_EXPORTER_OTLP_PROTOCOL is '{protocol}': traces can only be sent as http/protobuf"
         );
     }
+
     let exporter = opentelemetry_otlp::SpanExporter::builder()
         .with_http()
         .build()
         .context("traces can't be sent to OTEL_EXPORTER_OTLP_ENDPOINT")?;
+
     let mut batches = BatchConfigBuilder::default();
     if variable("OTEL_BSP_MAX_QUEUE_SIZE").is_none() {
-        batches = batches.with_max_queue_size(WAITING_MAX);
+        batches = batches.with_max_queue_size(QUEUE_SIZE_MAX);
     }
     if variable("OTEL_BSP_MAX_EXPORT_BATCH_SIZE").is_none() {
         batches = batches.with_max_export_batch_size(BATCH_MAX);
@@ -55,6 +57,7 @@ pub fn install(service: &str, bus: &str) -> anyhow::Result<()> {
         .with_batch_config(batches.build())
         .build();
     processor.set_resource(&resource(service));
+
     let tracer = Otlp {
         processor,
         sampler: sampler()?,
@@ -175,6 +178,7 @@ impl Otlp {
             span.link
                 .map(|(trace, id)| Link::with_context(context(trace, id))),
         );
+
         let mut attributes = span.attributes;
         if attributes
             .iter()
@@ -182,6 +186,7 @@ impl Otlp {
         {
             attributes.push(("messaging.system", self.messaging_system.into()));
         }
+
         SpanData {
             span_context: context(span.trace, span.id),
             parent_span_id: SpanId::from_bytes(span.parent.to_be_bytes()),

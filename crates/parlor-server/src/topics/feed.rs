@@ -74,9 +74,11 @@ fn entries_of_json(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
         content_text: Option<String>,
         tags: Option<Vec<String>>,
     }
+
     let feed: JsonFeed = serde_json::from_str(text).context("this is not a JSON Feed")?;
     let is_feed = feed.version.contains("jsonfeed.org");
     ensure!(is_feed, "this is JSON, but not a JSON Feed");
+
     let entries = feed.items.into_iter().map(|item| {
         let title = item.title.or(item.summary).or(item.content_text);
         TopicEntry {
@@ -151,9 +153,11 @@ impl OpenEntry {
 fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
     let mut reader = NsReader::from_str(text);
     reader.config_mut().allow_dangling_amp = true;
+
     let mut entries = Vec::new();
     let mut open = None::<OpenEntry>;
     let mut is_feed = false;
+
     loop {
         let (namespace, event) = reader
             .read_resolved_event()
@@ -193,12 +197,13 @@ fn entries_of_xml(text: &str) -> anyhow::Result<Vec<TopicEntry>> {
             _ => {}
         }
     }
+
     ensure!(is_feed, "this is neither RSS nor Atom");
     Ok(entries)
 }
 
-/// One line of bounded length without control characters; `None` where nothing is left. Many feeds have titles that are
-/// escaped twice.
+/// Reduces a text to one line of bounded length without control characters; `None` if nothing is left. It also
+/// unescapes the text, because many feeds have titles that are escaped twice.
 pub fn tidy(text: &str) -> Option<String> {
     let text = unescaped(text);
     let words = text.split(|c: char| c.is_whitespace() || c.is_control());
@@ -263,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_of_pictures_is_apart() {
+    fn media_rss_elements_are_ignored() {
         let feed = "<feed xmlns='http://www.w3.org/2005/Atom' xmlns:media='http://search.yahoo.com/mrss/'>\
             <entry><title>How to mend a boat</title><category term='boats'/><media:title>Mending</media:title>\
             <media:group><media:title>How to mend a boat</media:title><media:category>x</media:category></media:group>\
@@ -304,13 +309,13 @@ mod tests {
     }
 
     #[test]
-    fn a_file_has_topics_as_a_world_has() {
+    fn a_toml_file_lists_topics_as_a_world_file_does() {
         let file = b"[[topics]]\ntext = \"mud\"\ncategory = \"nature\"\nsentiment = 0.5";
         assert_eq!(texts(file, None), [topic("mud", Some("nature"))]);
     }
 
     #[test]
-    fn what_is_no_source_is_refused() {
+    fn text_that_is_neither_a_feed_nor_a_topic_file_is_rejected() {
         for bad in [
             "<html><item><title>x</title></item></html>",
             "<rss><item",

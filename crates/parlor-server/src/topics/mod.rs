@@ -78,6 +78,7 @@ impl TopicSource for ModelSource {
         let model = (self.authors)().into_values().next().ok_or(missing)?;
         let reply = model.decide(&self.question()).await;
         let reply = reply.map_err(|undecided| undecided.reason)?;
+
         let topics = reply["topics"].as_array().into_iter().flatten();
         let topics = topics.filter_map(|topic| {
             let category = topic["category"].as_str().and_then(tidy);
@@ -89,6 +90,7 @@ impl TopicSource for ModelSource {
                 until: None,
             })
         });
+
         let topics: Vec<Topic> = topics.take(TOPICS_MAX).collect();
         if topics.is_empty() {
             return Err("the language model named no topics".to_owned());
@@ -107,6 +109,7 @@ impl ModelSource {
             "Name {ASKED_FOR} harmless topics of a few words each that everybody could have an opinion about \
              this week, each with a category of one word and how most people feel about it, from -1 to 1.{known}"
         );
+
         let schema = json!({
             "type": "object",
             "properties": { "topics": {
@@ -125,6 +128,7 @@ impl ModelSource {
             "required": ["topics"],
             "additionalProperties": false,
         });
+
         let setting = format!("You find what is talked about in a world. {}", self.about);
         DecisionRequest::new("topics", &setting, &text, schema)
     }
@@ -154,6 +158,7 @@ impl NamedSource {
             }
             bytes
         };
+
         let topics = topics_of(&bytes, self.category.as_deref())?;
         if topics.is_empty() {
             // An address may hold a secret.
@@ -169,7 +174,8 @@ async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
         .user_agent(parlor_model::http::USER_AGENT)
         .timeout(TIMEOUT)
         .build()?;
-    // The address may hold a secret: no error of ours shows it.
+
+    // The address may contain a secret, so it is removed from all errors.
     let mut response = client
         .get(url)
         .send()
@@ -177,6 +183,7 @@ async fn download(url: &str) -> anyhow::Result<Vec<u8>> {
         .and_then(reqwest::Response::error_for_status)
         .map_err(reqwest::Error::without_url)
         .context("the feed can't be fetched")?;
+
     let mut bytes = Vec::new();
     while let Some(chunk) = response
         .chunk()
@@ -195,7 +202,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn topics_come_with_the_program() {
+    async fn bundled_topics_are_found_by_name() {
         let source = NamedSource {
             source: "chatlings.topics".to_owned(),
             category: None,

@@ -1,4 +1,4 @@
-//! The adapters for other servers. Each is a feature of this crate, and is refused by its name if it was left out.
+//! The adapters for other servers. Each is a feature of this crate; if it is disabled, the error names the feature.
 
 // A function whose feature is off ignores its arguments.
 #![cfg_attr(
@@ -72,7 +72,7 @@ pub(super) fn redis(url: &str) -> anyhow::Result<Arc<dyn Cache>> {
     })
 }
 
-/// Adds to the error of a failed connection how a container reaches its host.
+/// Adds advice on how a container reaches its host to the error of a failed connection.
 fn with_advice(error: PortError, url: &str) -> PortError {
     match container::connection_advice(url) {
         Some(advice) if error.is_retryable() => PortError::retryable(&error.to_string(), advice),
