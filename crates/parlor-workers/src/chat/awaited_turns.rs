@@ -1,4 +1,4 @@
-//! The turns of rooms whose words this process waits for.
+//! The room turns for which this process is waiting to receive text.
 
 use parking_lot::Mutex;
 use parlor_model::ConversationId;
@@ -6,7 +6,7 @@ use parlor_ports::talk::turn::TurnNews;
 use std::collections::HashMap;
 use tokio::sync::mpsc;
 
-/// Most news of one turn that waits to be read.
+/// Maximum number of unread progress reports per turn.
 const UNREAD_MAX: usize = 1_024;
 
 #[derive(Default)]
@@ -32,7 +32,7 @@ impl AwaitedTurns {
 
     pub(super) fn tell(&self, address: ConversationId, news: TurnNews) {
         if let Some(sender) = self.0.lock().get(&address) {
-            // The whole line makes up for a lost piece, and a lost end is asked for again.
+            // A lost piece is covered by the complete line, and if the end is lost, the turn is requested again.
             let _ = sender.try_send(news);
         }
     }

@@ -1,4 +1,4 @@
-//! A character writes first in a chat. When and where is decided in [`crate::check_ins`].
+//! Check-ins, in which a character writes first in a chat. [`crate::check_ins`] decides when and where.
 
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
@@ -10,7 +10,7 @@ use parlor_model::{
 use parlor_ports::PortResult;
 
 impl ChatParts {
-    /// Begins a closed session for this line, for a person who has no talk with the character.
+    /// Creates a closed session for this line, for a person who has no talk with the character yet.
     pub(crate) async fn begin_for_check_in(
         &self,
         world: &World,
@@ -39,7 +39,7 @@ impl ChatParts {
         Ok(session)
     }
 
-    /// Gives the character the task; it is on disk when this returns.
+    /// Gives the character the task of writing a check-in. The task is on disk when this returns.
     pub(crate) async fn write_first(
         &self,
         world: &World,

@@ -59,6 +59,7 @@ impl DispatcherRole {
         let Some(world) = self.parts.runner.worlds().get(&self.options.world) else {
             return Ok(());
         };
+
         let load = self.options.load;
         let route = TurnRoute {
             world: &world,
@@ -72,11 +73,13 @@ impl DispatcherRole {
             self.parts.relay.clone(),
             subscription.settler(),
         );
+
         let (stored, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
         let mut close = tokio::time::interval(CLOSE_EVERY);
         close.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut not_before = Instant::now();
+
         let ended = loop {
             tokio::select! {
                 () = cancel.cancelled() => break Ok(()),
@@ -86,7 +89,7 @@ impl DispatcherRole {
                     subscription.next(load.batch_max.max(1)).await
                 } => match deliveries {
                     Ok(mut deliveries) => {
-                        gather(&mut *subscription, &mut deliveries, load.batch_max).await;
+                        fill_batch(&mut *subscription, &mut deliveries, load.batch_max).await;
                         not_before = Instant::now() + APART;
                         self.dispatch(&lane, deliveries, &stored).await;
                     }
@@ -95,6 +98,7 @@ impl DispatcherRole {
                 },
             }
         };
+
         drop(stored);
         if let Err(error) = notifier.await {
             tracing::error!(%error, "the notifier failed; clients will get their answers from the store");
@@ -124,6 +128,7 @@ impl DispatcherRole {
             AnswerTask::Continue { .. } => LineEdit::Extend(new.text.clone()),
             _ => LineEdit::Add(new.text.clone()),
         };
+
         let store = self.parts.runner.store();
         let before = store.session_line(new.session, new.id).await?;
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
@@ -137,7 +142,8 @@ impl DispatcherRole {
         Ok(())
     }
 
-    /// The room stores its words itself. One that can't be reached holds up nobody else.
+    /// Passes the words to the room, which stores them itself. This runs in its own task, so that an unreachable room
+    /// blocks nobody else.
     fn hand_to_room(
         &self,
         lane: &Lane,
@@ -167,6 +173,7 @@ impl DispatcherRole {
     ) {
         lane.count_received(&deliveries);
         let runner = &self.parts.runner;
+
         let mut lines = Vec::with_capacity(deliveries.len());
         let mut ends = Vec::with_capacity(deliveries.len());
         let mut rows = Vec::with_capacity(deliveries.len());
@@ -192,8 +199,9 @@ impl DispatcherRole {
                 Err(reason) => ends.push((delivery, Verdict::DeadLetter(reason))),
             }
         }
+
         let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
-        let characters: Vec<_> = ends.iter().filter_map(answering).collect();
+        let characters: Vec<_> = ends.iter().filter_map(answering_character).collect();
         let store = runner.store();
         let began = runner.clock().now();
         let started = Instant::now();
@@ -202,11 +210,13 @@ impl DispatcherRole {
             .await;
         let took = started.elapsed();
         record_spans(&ends, &CommitTiming { began, took });
+
         if runner.outbox_is_the_durability() {
             runner.sent(rows);
         }
         ends.extend(rewritten);
         lane.end([], ends).await;
+
         let mut by_session = LinesBySession::new();
         let mut added = 0;
         for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
@@ -221,6 +231,7 @@ impl DispatcherRole {
             }
         }
         runner.traffic.stored(&self.options.world, added);
+
         if !by_session.is_empty() {
             // Storing never waits for delivery: a holder that misses lines finds them in the store.
             let _ = stored.try_send(by_session);
@@ -243,6 +254,7 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
     else {
         return None;
     };
+
     let words = TurnWords {
         plot: answer.plot.clone(),
         text: answer.content.clone(),
@@ -255,13 +267,13 @@ fn room_words(delivery: &Delivery) -> Option<(ConversationId, TurnWords)> {
 }
 
 /// The character who gave the answer, if the delivery is being stored.
-fn answering((delivery, verdict): &(Delivery, Verdict)) -> Option<Slug> {
+fn answering_character((delivery, verdict): &(Delivery, Verdict)) -> Option<Slug> {
     let answer = delivery.content.as_ref().ok()?;
     (*verdict == Verdict::Ack).then(|| answer.recipient.clone())
 }
 
 /// Waits a moment for more deliveries to fill the batch.
-async fn gather(
+async fn fill_batch(
     subscription: &mut dyn Subscription,
     deliveries: &mut Vec<Delivery>,
     batch_max: usize,

@@ -46,6 +46,7 @@ impl AnswerRequest<'_> {
             care: None,
             plot: LinePlot::default(),
         };
+
         let envelope = Envelope {
             id,
             world: self.world.name.clone(),
@@ -55,6 +56,7 @@ impl AnswerRequest<'_> {
             traceparent: SpanContext::made(self.session.0, id),
             body: EventBody::Wrote(Box::new(event)),
         };
+
         OutboxRow {
             inbox: self.world.inbox_of(self.me),
             envelope: Arc::new(envelope),
@@ -107,7 +109,7 @@ impl ChatParts {
         self.notify(id, status).await;
     }
 
-    /// Tells a session that the character begins on a line, or on a task about it.
+    /// Notifies a session that the character has begun to answer a line, or to carry out a task about it.
     pub(super) async fn notify_begun(
         &self,
         session: ConversationId,
@@ -119,6 +121,7 @@ impl ChatParts {
                 .notify_status(session, AnswerState::Writing, false)
                 .await;
         };
+
         let continues = matches!(task, Some(AnswerTask::Continue { .. }));
         self.notify(
             session,
@@ -148,6 +151,7 @@ impl ChatParts {
         let Some(copies) = self.runner.store().replace_line(&replacement).await? else {
             return Ok(false);
         };
+
         for LineReplacement { session, line, .. } in [replacement].into_iter().chain(copies) {
             // An unavailable cache logs its own error. Models never get cached lines of a session that has edits.
             let lines = BTreeMap::from([(session, vec![line.clone()])]);

@@ -18,7 +18,7 @@ pub struct ChatParts {
     pub cache: Arc<dyn Cache>,
     /// This process's clients.
     pub hub: Arc<ChatHub>,
-    /// The turns of rooms whose words this process waits for.
+    /// The room turns for which this process is waiting to receive text.
     pub turns: Arc<AwaitedTurns>,
     /// This process, as others address it.
     pub here: SessionHolder,

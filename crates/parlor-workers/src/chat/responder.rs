@@ -67,8 +67,9 @@ impl ResponderWorker {
         let Some(world) = self.parts.runner.worlds().get(&self.world) else {
             return Ok(());
         };
+
         let load = self.load;
-        let at_once = usize::from(load.slow_max).max(load.batch_max);
+        let concurrency_max = usize::from(load.slow_max).max(load.batch_max);
         let route = TurnRoute {
             world: &world,
             bus: &*self.bus,
@@ -82,6 +83,7 @@ impl ResponderWorker {
             self.parts.relay.clone(),
             subscription.settler(),
         );
+
         let batch_max = load.batch_max.max(1);
         let (to_commit, uncommitted) = mpsc::channel(batch_max);
         let start_publisher = || {
@@ -94,11 +96,12 @@ impl ResponderWorker {
         let is_durable = route.is_durable();
         let (to_publish, publisher) = is_durable.then(start_publisher).unzip();
         let writer = tokio::spawn(lane.clone().write_spoken(uncommitted, batch_max, |_, _| {}));
+
         let responder = Arc::new(Responder {
             world: self.world,
             answerer: Answerer::new(self.parts.runner.clone()),
             under_way: AnswersUnderWay::default(),
-            speaking: Semaphore::new(at_once),
+            speaking: Semaphore::new(concurrency_max),
             paused: Mutex::default(),
             parts: self.parts,
         });
@@ -111,6 +114,7 @@ impl ResponderWorker {
             tasks: JoinSet::new(),
             in_flight: HashMap::new(),
         };
+
         let ended = loop {
             if queue.is_output_closed() {
                 let why = "their writer or publisher has stopped";
@@ -126,6 +130,7 @@ impl ResponderWorker {
                 },
             }
         };
+
         queue.end().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
             tracing::error!(%error, "the publisher of answers failed; the lines will be redelivered");
@@ -176,6 +181,7 @@ impl SessionQueue {
         let to_commit = self.to_commit.clone();
         let to_publish = self.to_publish.clone();
         let in_flight = delivery.clone();
+
         let task = self.tasks.spawn(async move {
             match responder.respond(&delivery).await {
                 // The writer and the publisher outlive the last sender.
@@ -206,11 +212,13 @@ impl SessionQueue {
         let Some((session, delivery)) = self.in_flight.remove(&task) else {
             return;
         };
+
         if let Err(error) = done {
             tracing::error!(%error, %session, "a line could not be answered; it is a dead letter");
             let verdict = Verdict::DeadLetter(format!("answering it failed: {error}"));
             self.lane.end([], vec![(delivery, verdict)]).await;
         }
+
         match self.busy.get_mut(&session).and_then(VecDeque::pop_front) {
             Some(delivery) => self.start(session, delivery),
             None => drop(self.busy.remove(&session)),
@@ -244,6 +252,7 @@ async fn publish(
     let mut not_before = Instant::now();
     loop {
         tokio::time::sleep_until(not_before.into()).await;
+
         if waiting.is_empty() {
             if answers.recv_many(&mut more, batch_max).await == 0 {
                 return;
@@ -257,9 +266,11 @@ async fn publish(
         }
         not_before = Instant::now() + APART;
         waiting.extend(more.drain(..));
+
         let batch = one_of_each_session(&mut waiting, batch_max);
         let rows = batch.iter().map(|(_, row)| row.clone()).collect();
         let results = parts.relay.send_unwritten(rows).await;
+
         let mut ends = Vec::with_capacity(batch.len());
         let mut refused = Vec::new();
         for ((delivery, row), result) in batch.into_iter().zip(results) {
@@ -274,6 +285,7 @@ async fn publish(
             }
         }
         lane.end([], ends).await;
+
         if !refused.is_empty() {
             if answers.is_closed() && answers.is_empty() {
                 return;
@@ -290,14 +302,14 @@ async fn publish(
 /// individually.
 fn one_of_each_session(
     waiting: &mut VecDeque<UnpublishedAnswer>,
-    most: usize,
+    batch_max: usize,
 ) -> Vec<UnpublishedAnswer> {
     let mut batch = Vec::new();
     let mut left = VecDeque::new();
     let mut sessions = HashSet::new();
     for answer in waiting.drain(..) {
         let is_first = sessions.insert(answer.1.envelope.conversation);
-        if is_first && batch.len() < most {
+        if is_first && batch.len() < batch_max {
             batch.push(answer);
         } else {
             left.push_back(answer);

@@ -1,8 +1,9 @@
-//! A room's turn on the route of chats: `mind` writes it, and the dispatcher hands the words to the process that holds
-//! the room. That process commits them, so a turn stays in its room until it is said, whatever is killed.
+//! Sends a room's turn along the route of chats: `mind` writes it, and the dispatcher passes the words to the process
+//! that holds the room. That process commits them, so a turn stays in its room until it is said, whichever process is
+//! killed.
 //!
-//! News of a turn goes to an address that follows from all that the turn says. So words that were written for another
-//! audience reach nobody, and asking twice does no harm.
+//! Progress reports go to an address that is derived from the turn's entire content. Words that were written for
+//! another audience therefore reach nobody, and requesting a turn twice is harmless.
 
 use super::events::AnswerRequest;
 use super::parts::ChatParts;
@@ -17,9 +18,9 @@ use tokio::time::{sleep, timeout};
 /// How long the registry lists the process that waits for a turn, and how often that is renewed.
 const HOLD_FOR: Duration = Duration::from_secs(10);
 const RENEW_EVERY: Duration = Duration::from_secs(2);
-/// After this long without news, a turn is asked for again.
+/// A turn is requested again after this long without a report.
 pub(super) const SILENCE_MAX: Duration = Duration::from_secs(120);
-/// How often, and for how long, the end of a turn is offered to a process that can't be found or reached.
+/// How often, and for how long, delivery of a turn's result is retried if the process can't be found or reached.
 const OFFER_EVERY: Duration = Duration::from_millis(250);
 const OFFER_FOR: Duration = Duration::from_secs(60);
 
@@ -29,7 +30,7 @@ pub(super) fn address_of(turn: &RoomTurn) -> ConversationId {
 }
 
 impl ChatParts {
-    /// Asks `mind` for the words of a turn, and tells of their progress. `event` is a new id.
+    /// Requests the words of a turn from `mind`, and reports their progress through `tell`. `event` must be a new id.
     pub(crate) async fn ask_mind(
         &self,
         (world, me): (&World, &Character),
@@ -41,6 +42,7 @@ impl ChatParts {
         let mut wait = self.turns.wait_at(addresses[0]);
         let hold = || self.cache.hold(&self.here, &addresses, HOLD_FOR);
         hold().await?;
+
         let request = AnswerRequest {
             world,
             me,
@@ -49,6 +51,7 @@ impl ChatParts {
         };
         self.ask(&request, event, turn.id, AnswerTask::RoomTurn)
             .await?;
+
         let renewing = async {
             loop {
                 sleep(RENEW_EVERY).await;
@@ -71,7 +74,7 @@ impl ChatParts {
         }
     }
 
-    /// Hands news to the process that waits for it. Returns false if there is none, or it can't be reached.
+    /// Delivers a report to the process that is waiting for it. Returns false if there is none, or it can't be reached.
     pub(super) async fn tell_turn(&self, address: ConversationId, news: TurnNews) -> bool {
         let holders = self.cache.holders(&[address]).await.unwrap_or_default();
         let Some(holder) = holders.iter().flatten().next() else {
@@ -81,14 +84,14 @@ impl ChatParts {
         self.courier.hand(holder, push).await.is_ok()
     }
 
-    /// Hands over the end of a turn, also across a short outage of the registry.
+    /// Delivers the result of a turn, retrying through a short outage of the registry.
     pub(super) async fn end_turn(&self, address: ConversationId, end: TurnEnd) {
         let offering = async {
             while !self.tell_turn(address, TurnNews::Ended(end.clone())).await {
                 sleep(OFFER_EVERY).await;
             }
         };
-        // Its process was killed, or will ask again.
+        // On a timeout, the waiting process was either killed or will request the turn again.
         let _ = timeout(OFFER_FOR, offering).await;
     }
 }

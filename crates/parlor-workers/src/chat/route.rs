@@ -1,5 +1,5 @@
-//! How the turns of a world's chats reach the responder, and the answers the dispatcher: by the bus if the world names
-//! inboxes for them, and within this process if not.
+//! How the turns of a world's chats reach the responder, and how the answers reach the dispatcher: over the bus if the
+//! world names inboxes for them, and otherwise within this process.
 
 use crate::relay::{ChatInbox, RelayHandle};
 use parlor_model::World;

@@ -46,7 +46,7 @@ const RENEW_MAX: usize = 200;
 /// How often to check whether a client missed a line.
 const CATCH_UP_EVERY: Duration = Duration::from_millis(500);
 /// An answer that has not arrived after this long may have been missed.
-const PATIENCE: Duration = Duration::from_secs(1);
+const ANSWER_OVERDUE_AFTER: Duration = Duration::from_secs(1);
 /// Maximum number of sessions in one call to a port.
 const CALL_MAX: usize = 1_000;
 
@@ -104,8 +104,8 @@ impl ChatService {
         LeaseTerm::SESSION.until(self.parts.runner.clock().now())
     }
 
-    /// Renews the leases of the sessions whose turn it is. After a lapse all are renewed at once, which opens those
-    /// again that were closed, and shows which lines were missed.
+    /// Renews the leases of the sessions whose turn it is. After a lapse, all are renewed at once, which reopens the
+    /// sessions that were closed and reveals which lines were missed.
     async fn renew(&self, turn: u32, renewal: LeaseRenewal) -> PortResult<bool> {
         let mut held = self.parts.hub.session_ids();
         if !renewal.has_lapsed {
@@ -148,7 +148,8 @@ impl ChatService {
                 self.parts.hub.publish(&changed);
             }
         }
-        for chunk in self.parts.hub.behind(PATIENCE).chunks(CALL_MAX) {
+
+        for chunk in self.parts.hub.behind(ANSWER_OVERDUE_AFTER).chunks(CALL_MAX) {
             let lines = match self.store().lines_since(chunk).await {
                 Ok(lines) => lines,
                 Err(error) => {
@@ -186,6 +187,7 @@ impl ChatService {
             branched_from: Vec::new(),
             options: setup.options,
         };
+
         let begun = self.store().begin_session(&session, self.lease_until());
         if !begun.await? {
             return Err(ChatError::NoAccount);
@@ -203,12 +205,13 @@ impl ChatService {
     ) -> Result<(Session, Vec<SessionLine>, bool), ChatError> {
         let store = self.store();
         let owner = join.visitor.account;
-        let is_this = |found: Session| {
+        let is_requested = |found: Session| {
             found.owner == owner && found.world == join.world && found.character == join.character
         };
-        if !store.session(id).await?.is_some_and(is_this) {
+        if !store.session(id).await?.is_some_and(is_requested) {
             return Err(ChatError::UnknownSession(id));
         }
+
         let now = self.parts.runner.clock().now();
         let resumed = store.resume_session(id, owner, now, self.lease_until());
         let session = resumed.await?.ok_or(ChatError::UnknownSession(id))?;
@@ -220,12 +223,14 @@ impl ChatService {
             }
             None => session.lines,
         };
+
         // Always read the latest line, to see whether it is unanswered.
         let read_from = from.min(session.lines.saturating_sub(1));
         let mut lines = store.session_lines(id, read_from, MISSED_MAX).await?;
         lines.retain(|line| line.order <= session.lines);
-        let is_open = |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
-        let waits = lines.last().is_some_and(is_open) && {
+        let is_from_person =
+            |line: &SessionLine| line.role == SpeakerRole::User && !line.changes.deleted;
+        let waits = lines.last().is_some_and(is_from_person) && {
             let state = store.session_state(id).await?;
             state.is_some_and(|state| state.stopped_after < session.lines)
         };
@@ -259,6 +264,7 @@ impl Chat for ChatService {
         let permit = hub
             .connections
             .admit(account, self.options.connection_limits())?;
+
         let world = self.parts.runner.worlds().get(&join.world);
         let me = world
             .as_ref()
@@ -267,6 +273,7 @@ impl Chat for ChatService {
         if join.visitor.is_guest() && matches!(join.choice, SessionChoice::New(..)) {
             guests::admit(&self.parts.runner, account, &join.world, None).await?;
         }
+
         let (session, missed, waits) = match join.choice {
             SessionChoice::New(id, ref setup) => {
                 let begun = self.begin(&join, me.address().clone(), id, setup.clone());
@@ -274,6 +281,7 @@ impl Chat for ChatService {
             }
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
+
         let person = join.visitor.name.as_deref().unwrap_or(NAMELESS);
         let found = FoundChat {
             room: Room::of_chat(&session, me.name.clone(), person.into()),
@@ -301,6 +309,7 @@ impl Chat for ChatService {
         self.quota.take(visitor.account).await?;
         let world = self.parts.runner.worlds().get(&session.world);
         let world = world.ok_or_else(unknown)?;
+
         let text = match typed::may_have_names(&text) {
             true => typed::filled(&self.as_talk(&session, visitor), text, PERSON_SEAT, &[])?,
             false => text,
@@ -319,14 +328,17 @@ impl Chat for ChatService {
             at: self.parts.runner.clock().now(),
             event: None,
         };
+
         let request = answer_request(&world, &session, visitor).ok_or(ChatError::CharacterLeft)?;
         let event = EventId::derive(id.0, "wrote");
         let row = request.row(event, (id, line.text.clone()), None, line.at);
         line.event = Some(self.parts.relay.reserved(row));
+
         if visitor.is_guest() {
             let spending = Some(guests::line(session.id, id));
             guests::admit(&self.parts.runner, visitor.account, &world.name, spending).await?;
         }
+
         let span = RootSpan::begin(&self.parts.runner);
         let is_traced = span.wants(session.id.0);
         let traced_event = is_traced.then(|| line.event.clone()).flatten();
@@ -334,6 +346,7 @@ impl Chat for ChatService {
         if let Some(event) = traced_event {
             span.said(session.id, id, &world.name, event);
         }
+
         let line = RoomLine::of_chat(said.clone(), slot.account);
         help::count_for_line(&self.parts.runner, &world, slot.seat, &line).await;
         let activity = &self.parts.runner.activity;

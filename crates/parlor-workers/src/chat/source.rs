@@ -1,5 +1,5 @@
-//! A chat as a source for the hub. Its lines are pushed at most once and in any order, so it keeps those that come
-//! early, and knows which to look for in the store.
+//! A chat as a source for the hub. Its lines are pushed at most once and in any order, so it buffers those that arrive
+//! early, and tracks which ones must be read from the store.
 
 use super::awaited_turns::AwaitedTurns;
 use crate::talk::hub::{ConnectionPermit, NewListener, OpenTalk, TalkHub};
@@ -22,9 +22,9 @@ pub type ChatHub = TalkHub<ChatSource>;
 
 /// What this process knows of a chat that somebody is in.
 pub struct ChatSource {
-    /// As it was when this process's first client joined it.
+    /// The session as it was when this process's first client joined it.
     session: Arc<Session>,
-    /// The same with its seats.
+    /// The same session as a room, with its seats.
     room: Arc<Room>,
     /// The order of its latest line, as far as this process knows.
     lines: u32,
@@ -32,16 +32,17 @@ pub struct ChatSource {
     unanswered_since: Option<Instant>,
     /// The line being regenerated or continued, and its revision until that finishes.
     rewriting: Option<(MessageId, u32)>,
-    /// The line and revision of the latest change that clients were told of. It may be both pushed and found in the store.
+    /// The line and revision of the latest change that clients were notified of. The same change may be both pushed and
+    /// found in the store.
     changed: Option<(MessageId, u32)>,
     /// Lines that arrived out of order for some client.
     early: Vec<Arc<NamedRoomLine>>,
 }
 
-/// A chat as a client that joins it finds it in the store.
+/// The stored state of a chat at the time when a client joins it.
 pub(crate) struct FoundChat {
     pub(crate) session: Session,
-    /// The same with its seats.
+    /// The same session as a room, with its seats.
     pub(crate) room: Room,
     /// Oldest first.
     pub(crate) missed: Vec<SessionLine>,
@@ -73,12 +74,14 @@ impl ChatHub {
             wants_pieces: join.pieces,
         };
         let source = || ChatSource::new(session.clone(), room.clone());
+
         let (updates, is_first) = self.open(slot.talk, source, |open| {
             let is_first = open.listeners.is_empty();
             let updates = open.listeners.add(listener);
             open.note_newcomer(slot, session.lines, found.waits);
             (updates, is_first)
         });
+
         let missed = MissedLines {
             earlier: None,
             latest: Vec::from_iter(found.missed.into_iter().map(|line| named(&room, line))),
@@ -126,7 +129,7 @@ impl ChatHub {
                 self.with(*id, |open| open.take_notice(notice.clone()));
             }
             SessionPush::Gone(id) => self.close(*id),
-            // It is for no chat.
+            // Turns belong to rooms, not to chats.
             SessionPush::Turn(..) => {}
         }
     }
@@ -199,7 +202,7 @@ impl ChatSource {
         self.unanswered_since.is_some() || self.rewriting.is_some()
     }
 
-    /// Notes what a notice says of the answer, and returns what clients are told of it.
+    /// Updates the state of the pending answer from a notice, and returns the update for the clients.
     fn follow(&mut self, notice: SessionNotice) -> TalkUpdate {
         match notice {
             SessionNotice::Changed(line) => {
@@ -230,7 +233,8 @@ impl ChatSource {
 }
 
 impl OpenTalk<ChatSource> {
-    /// Learns from a client that has found `lines` in the store, and `waits` if the latest has no answer.
+    /// Updates the state for a new client, which found `lines` lines in the store. `waits` is true if the latest has no
+    /// answer.
     fn note_newcomer(&mut self, slot: TalkSlot, lines: u32, waits: bool) {
         if waits {
             let writing = TalkUpdate::Status {
@@ -279,9 +283,11 @@ impl OpenTalk<ChatSource> {
                 source.unanswered_since = (line.role == SpeakerRole::User).then(Instant::now);
             }
         }
+
         let line = Arc::new(named(&source.room, line));
         self.tell_line(&line);
         self.tell_early_lines();
+
         let known = self.listeners.known_to_all().unwrap_or(u32::MAX);
         let early = &mut self.source.early;
         early.retain(|one| one.line.order > known);
@@ -292,7 +298,7 @@ impl OpenTalk<ChatSource> {
         self.note_pending();
     }
 
-    /// Sends the early lines whose turn has come.
+    /// Sends the buffered lines that are now next in order.
     fn tell_early_lines(&mut self) {
         while let Some(known) = self.listeners.known_to_all()
             && let early = &mut self.source.early

@@ -19,8 +19,8 @@ use uuid::Uuid;
 
 /// Most lines waiting to be written; further writers block.
 const WAITING_MAX: usize = 1_024;
-/// How long a line waits for the transactions before it to end, so that it is written with those that come meanwhile.
-/// Three lines cost PostgreSQL little more than one, and under load the CPU is what people wait for.
+/// How long a line waits for earlier transactions to end, so that it is written together with the lines that arrive
+/// meanwhile. Three lines cost PostgreSQL little more than one, and under load the CPU is the bottleneck.
 const GATHER_MAX: Duration = Duration::from_millis(2);
 /// Most concurrent transactions. One that waits long for the disk or the CPU does not hold up the next speaker, and
 /// the database can confirm several commits at once.
@@ -77,12 +77,14 @@ impl MessageWriter {
     pub(super) async fn run(mut self) -> PortResult<()> {
         let (written, pending) = mpsc::channel(PENDING_BATCHES_MAX);
         let notifier = tokio::spawn(notify(self.parts.clone(), pending));
+
         let writing = TaskTracker::new();
         let permits = Arc::new(Semaphore::new(WRITING_MAX as usize));
         while !written.is_closed() {
             let Some(first) = self.waiting.recv().await else {
                 break;
             };
+
             // All permits are free when no transaction is under way.
             drop(timeout(GATHER_MAX, permits.acquire_many(WRITING_MAX)).await);
             let Ok(permit) = permits.clone().acquire_owned().await else {
@@ -90,6 +92,7 @@ impl MessageWriter {
             };
             let more = std::iter::from_fn(|| self.waiting.try_recv().ok());
             let batch = std::iter::once(first).chain(more).take(BATCH_MAX).collect();
+
             let parts = self.parts.clone();
             let written = written.clone();
             writing.spawn(async move {
@@ -101,6 +104,7 @@ impl MessageWriter {
                 drop(permit);
             });
         }
+
         writing.close();
         writing.wait().await;
         drop(written);
@@ -125,6 +129,7 @@ async fn write(
             return Vec::new();
         }
     };
+
     let appended: Vec<_> = sessions.into_iter().zip(appended).collect();
     for ((session, appended), reply) in appended.iter().zip(replies) {
         // The person may have disconnected.
@@ -150,6 +155,7 @@ async fn append(parts: &ChatParts, lines: Vec<NewLine>) -> PortResult<Vec<Append
         Ok(appended) => return Ok(appended),
         Err(error) => error,
     };
+
     let mut backoff = Backoff::new(Uuid::nil());
     while error.is_retryable() && began.elapsed() < STORE_OUTAGE_MAX {
         backoff.wait("append").await;
@@ -186,6 +192,7 @@ async fn notify(
             break;
         }
         not_before = Instant::now() + NOTIFY_INTERVAL;
+
         let mut rows = Vec::new();
         let mut lines: BTreeMap<ConversationId, Vec<SessionLine>> = BTreeMap::new();
         for (session, appended) in batches.drain(..).flatten() {
@@ -194,6 +201,7 @@ async fn notify(
                 lines.entry(session).or_default().push(line);
             }
         }
+
         let holders = cache_lines(&parts, &lines).await;
         if parts.runner.outbox_is_the_durability() {
             tokio::join!(
@@ -222,11 +230,13 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             rows = written;
             continue;
         }
+
         while rows.len() < RETRY_ROWS_MAX
             && let Ok(written) = unsent.try_recv()
         {
             rows.extend(written);
         }
+
         let mut results = parts.relay.send_unwritten(rows.clone()).await.into_iter();
         let mut sent = Vec::with_capacity(rows.len());
         let mut refused = None;
@@ -243,6 +253,7 @@ async fn send(parts: ChatParts, mut unsent: mpsc::Receiver<Vec<OutboxRow>>) {
             None => false,
         });
         parts.runner.sent(sent);
+
         if let Some(error) = refused {
             tracing::warn!(lines = rows.len(), %error, "lines not sent to the responder yet; they are in the outbox");
             if unsent.is_closed() {
@@ -282,6 +293,7 @@ pub(super) async fn push_to_holders(
             );
         }
     }
+
     let pushes = push.into_iter().map(|(holder, push)| async move {
         if let Err(error) = parts.courier.hand(&holder, push).await {
             tracing::debug!(%error, address = %holder.address, "can't push lines to a process");

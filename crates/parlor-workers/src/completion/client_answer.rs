@@ -1,4 +1,4 @@
-//! The answer to a program that brings its own talk: who gives it, how it ended, and how many tokens it took.
+//! The answer for a program that supplies its own talk: who gives it, how it ended, and how many tokens it took.
 
 use crate::talk::answer::PreparedAnswer;
 use parlor_model::card::MacroValues;
@@ -21,11 +21,12 @@ pub(super) async fn answer(
     if needs_model && !has_model {
         return Err(CompletionError::NoModel(prompt.speaker.slug.clone()));
     }
+
     let said = match greeting(prompt).filter(|_| !needs_model) {
         Some(text) => Utterance::new(text),
         None => speak(prepared, pieces).await?,
     };
-    Ok(measured(said, prompt))
+    Ok(with_token_counts(said, prompt))
 }
 
 async fn speak(
@@ -40,8 +41,9 @@ async fn speak(
     prepared.write(show).await
 }
 
-/// A model keeps to the limit of length and counts its tokens itself. For any other line both are estimated.
-fn measured(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
+/// Builds the answer with its token counts. A model observes the length limit and counts its tokens itself; for any
+/// other line, both rely on an estimate.
+fn with_token_counts(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
     let is_scripted = said.fallback || said.tokens.is_none();
     let sampling = prompt.chat.as_ref().map(|chat| chat.sampling);
     if let Some(tokens_max) = sampling.and_then(|asked| asked.reply_tokens_max)
@@ -51,6 +53,7 @@ fn measured(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
         said.is_cut |= end < said.text.len();
         said.text.truncate(end);
     }
+
     let estimate = || TokenCount::new(prompt_tokens(prompt) as u64, tokens(&said.text) as u64);
     CharacterAnswer {
         tokens: said.tokens.unwrap_or_else(estimate),
@@ -69,7 +72,7 @@ fn measured(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
     }
 }
 
-/// The length of the longest beginning of `text` that has at most `tokens_max` tokens.
+/// The length of the longest prefix of `text` that has at most `tokens_max` tokens.
 fn fitting_len(text: &str, tokens_max: usize) -> usize {
     let ends: Vec<_> = text
         .char_indices()

@@ -55,17 +55,20 @@ impl CompletionService {
         let runtime = self.runner.runtime(&request.world).ok_or_else(unknown)?;
         let world = runtime.engine.world();
         let me = world.character(&request.character).ok_or_else(unknown)?;
+
         let talk = heard_talk(request, me);
         let dice = match request.seed {
             Some(seed) => Dice::new(seed, talk.id.0),
             None => Dice::new(runtime.engine.seed(), request.id),
         };
+
         let mut prompt = self.answerer.prompt(world, &talk, dice).await?;
         prompt.note = request.note.clone();
         prompt.payer = request.payer;
         let chat = prompt.chat.get_or_insert_default();
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
+
         let verdict = match chat_model(&runtime, me) {
             Some(model) => {
                 self.answerer
@@ -114,13 +117,15 @@ impl CharacterCompletion for CompletionService {
     }
 }
 
-/// A request's lines as a talk. It has no seats, so all who are not the character get the care of the one who asks.
+/// Presents a request's lines as a talk. There are no seats, so everybody but the character is treated with the same
+/// care as the requester.
 fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> HeardTalk<'a> {
     // A person with the character's own name would be mistaken for it.
     let is_another = |name: &&str| !look_alike(name, &me.name);
     let person = request.person.as_deref().filter(is_another);
     let person = person.unwrap_or(NAMELESS);
     let speakers = speakers(request, me, person);
+
     let is_dismissed = request
         .client
         .as_ref()
@@ -130,6 +135,7 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
     } else {
         0
     };
+
     let heard = |(place, line): (usize, &'a HistoryLine)| {
         let is_own = line.by == HistorySpeaker::Character;
         AudibleLine {
@@ -146,12 +152,14 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
         }
     };
     let lines: Vec<_> = request.lines.iter().enumerate().map(heard).collect();
+
     let mut present = vec![person.into(), me.name.clone()];
     for line in &lines {
         if !present.contains(&line.from) && present.len() < PARTICIPANTS_MAX {
             present.push(line.from.clone());
         }
     }
+
     HeardTalk {
         id: conversation_id(request, person),
         me,
@@ -163,7 +171,7 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
     }
 }
 
-/// How many of the first lines had their answer before the person spoke last.
+/// How many lines at the start had been answered before the person last spoke.
 fn answered_lines(lines: &[HistoryLine]) -> usize {
     let is_own = |line: &HistoryLine| line.by == HistorySpeaker::Character;
     let last_of_person = lines.iter().rposition(|line| !is_own(line)).unwrap_or(0);
@@ -173,7 +181,7 @@ fn answered_lines(lines: &[HistoryLine]) -> usize {
         .unwrap_or(0)
 }
 
-/// Names for those who speak in a request, of which none passes for the character's or another's.
+/// Assigns names to the speakers of a request, so that none can be mistaken for the character or another speaker.
 fn speakers<'a>(
     request: &'a CompletionRequest,
     me: &Character,

@@ -1,4 +1,4 @@
-//! Makes a branch: a member's own room with copies of the lines that they heard.
+//! Creates a branch: a member's own room with copies of the lines that they heard.
 
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
@@ -17,17 +17,18 @@ use uuid::Uuid;
 pub(super) struct NewBranch {
     pub(super) id: ConversationId,
     pub(super) owner: Uuid,
-    /// What they heard there.
+    /// The lines that they heard in the source room.
     pub(super) lines: Vec<RoomLine>,
     /// The line at which they branch off. If it is theirs, it is answered.
     pub(super) last: MessageId,
 }
 
 impl RoomHost {
-    /// Creates a branch whose lines were read when the room was as `seen`; `None` if its past has changed since.
+    /// Creates a branch from lines that were read when the room's state was `seen`. Returns `None` if its history has
+    /// changed since.
     ///
-    /// The branch is committed under the revision of its source. So it holds nothing that was taken back meanwhile,
-    /// and whoever takes something back at this moment tries again and finds it.
+    /// The branch is committed under the revision of its source. It therefore contains nothing that was taken back
+    /// meanwhile, and a concurrent attempt to take something back is retried and then finds the branch.
     pub(super) async fn branch(
         &self,
         local: &LocalRoom,
@@ -40,6 +41,7 @@ impl RoomHost {
         if !has_same_past(&source, seen) {
             return Ok(None);
         }
+
         let branch = RoomCommit {
             room: self.branch_of(&source, &new)?,
             lines: new.lines,
@@ -53,7 +55,8 @@ impl RoomHost {
         Ok(is_made.then_some(new.id))
     }
 
-    /// What a seat heard up to the order `through`, and its size. Reading ends once that is too much for a branch.
+    /// The lines that a seat heard up to the order `through`, and their size. Reading stops once they are too large for
+    /// a branch.
     pub(super) async fn copies(
         &self,
         room: ConversationId,
@@ -67,6 +70,7 @@ impl RoomHost {
         };
         let mut copies = Vec::new();
         let mut bytes = 0;
+
         while filter.after < through && bytes <= BRANCH_BYTES_MAX {
             let piece = self.store().room_lines(filter).await?;
             filter.after = piece.last().map_or(through, |line| line.order);
@@ -86,11 +90,12 @@ impl RoomHost {
         Ok((copies, bytes))
     }
 
-    /// Other people keep their names there, but have no seat and never had one.
+    /// Builds the branch's room. Other people keep their names in it, but count as never having had a seat.
     fn branch_of(&self, source: &Room, new: &NewBranch) -> Result<Room, RoomError> {
         let seat = source.seat_of(new.owner).ok_or(RoomError::UnknownRoom)?;
         let copied = new.lines.last().filter(|line| line.id == new.last);
         let last = copied.ok_or(ChatError::UnknownLine(new.last))?;
+
         let now = self.runner.clock().now();
         let lineage = source.lineage().branch(new.id, last.at, now);
         let before = source.state.clone();
@@ -117,6 +122,7 @@ impl RoomHost {
             },
             ..source.clone()
         };
+
         for member in &mut room.members {
             member.hosts.clear();
             member.known_as.clear();
@@ -127,6 +133,7 @@ impl RoomHost {
                 member.standing = MemberStanding::Outside;
             }
         }
+
         if last.seat == seat {
             let runtime = self.runtime(&source.world)?;
             rules(&runtime)?.answer_again(&mut room, last, self.id);

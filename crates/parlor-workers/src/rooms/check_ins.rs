@@ -1,4 +1,4 @@
-//! A character writes first in a room. When and where is decided in [`crate::check_ins`].
+//! Check-ins, in which a character writes first in a room. [`crate::check_ins`] decides when and where.
 
 use super::RoomService;
 use parlor_engine::rooms::{FirstLine, RoomRules};
@@ -22,10 +22,12 @@ impl RoomService {
         if host.store().room_line(room, line).await?.is_some() {
             return Ok(true);
         }
-        // Pauses are followed only in the worlds of rooms that are held here already.
+
+        // The watcher only tracks pauses for the worlds of rooms that this process already holds.
         if host.store().is_paused(&of.world).await? {
             host.paused.lock().insert(of.world.clone());
         }
+
         let planned = host.change_afresh(room, |room| {
             let seats = RoomRules::seats_for_check_in(room, &of.character, of.owner);
             let (character, person) = seats.ok_or(RoomError::UnknownRoom)?;

@@ -1,5 +1,5 @@
-//! Makes up for a lapse: a connection that the room had given up, and that turns out to be open, gets what its person
-//! would have heard meanwhile.
+//! Recovers from a lapse: if a connection that the room had assumed lost turns out to be open, it receives what its
+//! person would have heard in the meantime.
 
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
@@ -20,6 +20,7 @@ impl RoomHost {
         let Some(after) = after.flatten() else {
             return Ok(());
         };
+
         self.admit_to_missed(&local, &locked, slot.seat).await?;
         let room = local.room()?;
         let lines = locked.lines_between(after, room.state.lines).await?;
@@ -38,9 +39,10 @@ impl RoomHost {
         locked: &LockedRoom<'_>,
         seat: SeatNumber,
     ) -> Result<(), RoomError> {
-        // Or the next process to look would give them up again.
+        // Renew this process's lease, or the next process to check would drop the connection again.
         self.dead_hosts(&[]).await?;
         locked.refresh().await?;
+
         let come_back = |room: &mut Room| {
             local.note_connections(room, self.id);
             RoomRules::rejoin_turns(room, seat, self.id);
@@ -51,12 +53,14 @@ impl RoomHost {
             let Some(lapse) = seen.lapse(seat, self.id) else {
                 return Ok(());
             };
+
             for orders in &lapse.lines {
                 let store = self.store();
                 store.add_to_audience(seen.id, seat, orders.clone()).await?;
             }
+
             let finish = |room: &mut Room| {
-                // An edit writes its whole line, and may have put the old audience back.
+                // An edit writes its whole line, and may have restored the old audience.
                 let is_edited = room.state.changes != seen.state.changes;
                 let missed = room.lapse(seat, self.id).map(|current| &current.lines);
                 if !is_edited && missed == Some(&lapse.lines) {

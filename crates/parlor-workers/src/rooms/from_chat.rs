@@ -1,5 +1,5 @@
-//! A chat becomes a room with the same id, lines and orders. Those who come later are in no audience of its lines,
-//! unless the owner shares the story.
+//! Turns a chat into a room with the same id, lines and orders. Members who join later are not in the audience of its
+//! lines, unless the owner shares the story.
 
 use super::{RoomHost, full, rules};
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
@@ -30,6 +30,7 @@ impl RoomHost {
         if owner.is_guest() {
             guests::admit(&self.runner, owner.account, &chat.world, None).await?;
         }
+
         for _ in 0..CHANGE_TRIES_MAX {
             let (chat, seen) = self.own_chat(owner, id).await?;
             let runtime = self.runtime(&chat.world)?;
@@ -37,6 +38,7 @@ impl RoomHost {
             let me = runtime.engine.world().character(&chat.character);
             let me = me.filter(|me| me.is_for(Some(owner.account)));
             let me = me.ok_or(ChatError::CharacterLeft)?;
+
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
             (room.revision, room.state.lines) = (1, seen.lines);
             seat(rules, &mut room, owner, newcomer.clone())?;
@@ -47,6 +49,7 @@ impl RoomHost {
             {
                 room.state.title = title_of_characters(&room);
             }
+
             let latest = self.latest_lines(&chat, seen).await?;
             rules.carry_on_chat(&mut room, &latest, seen.stopped_after, self.id);
             if self.store().chat_to_room(&room, seen).await? {
@@ -59,7 +62,8 @@ impl RoomHost {
         Err(busy())
     }
 
-    /// The counts are read first, so a change that the rest misses keeps the room from being stored.
+    /// Reads a chat and its counts. The counts are read first, so if a later read misses a change, storing the room
+    /// fails.
     async fn own_chat(
         &self,
         owner: &Visitor,
@@ -79,7 +83,7 @@ impl RoomHost {
     }
 }
 
-/// Names the owner by the rules of rooms, and seats the newcomer.
+/// Names the owner according to the rules of rooms, and seats the newcomer.
 fn seat(
     rules: &RoomRules,
     room: &mut Room,

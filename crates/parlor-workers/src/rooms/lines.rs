@@ -1,4 +1,4 @@
-//! The tables of rooms, as commands read and write them. Work for a character is stored with the room as a turn.
+//! Gives commands access to the tables of rooms. Work for a character is stored with the room as a turn.
 
 use super::branch::NewBranch;
 use super::local::LocalRoom;
@@ -51,7 +51,7 @@ struct RoomTables<'a> {
 }
 
 impl RoomTables<'_> {
-    /// Changes the pending turns for the person, and has those taken that are this process's.
+    /// Changes the pending turns on behalf of the person, and starts those that are assigned to this process.
     async fn plan(
         &self,
         plan: impl Fn(&mut Room, TurnRequest) + Send + Sync,
@@ -129,6 +129,7 @@ impl TalkTables for RoomTables<'_> {
     async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError> {
         let room = self.local.room()?;
         rules(&*self.host.runtime(&room.world)?)?;
+
         let earlier;
         let cause = if task == ChatTask::Continue {
             line

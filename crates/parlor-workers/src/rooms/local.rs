@@ -1,4 +1,4 @@
-//! A room as one process holds it: its latest state, and the one way to change it.
+//! A room as one process holds it: its latest state, and the only way to change it.
 
 use super::source::RoomHub;
 use crate::talk::commands::{CHANGE_TRIES_MAX, busy};
@@ -109,6 +109,7 @@ impl LockedRoom<'_> {
             if room == *before {
                 return Ok(None);
             }
+
             room.revision += 1;
             let is_changed = |member: &&RoomMember| before.member(member.seat) != Some(*member);
             let changed: Vec<_> = room.members.iter().filter(is_changed).collect();
@@ -116,6 +117,7 @@ impl LockedRoom<'_> {
                 self.publish(&before, Some(room), Vec::from_iter(line));
                 return Ok(None);
             }
+
             self.refresh().await?;
             if let Some(line) = line.filter(|line| line.changes.is_none())
                 && let Some(known) = store.room_line(room.id, line.id).await?
@@ -145,6 +147,7 @@ impl LockedRoom<'_> {
             let seen = self.local.room()?;
             let line = self.local.store.room_line(self.local.id, id).await?;
             let line = line.ok_or(ChatError::UnknownLine(id))?;
+
             let mut outcome = None;
             self.change(|room| {
                 let is_current = room.state.changes == seen.state.changes
@@ -167,6 +170,7 @@ impl LockedRoom<'_> {
         let Ok(before) = self.local.room() else {
             return Ok(());
         };
+
         let room = store.room(id).await?;
         let last = room.as_ref().map_or(0, |room| room.state.lines);
         let mut lines = self.lines_between(before.state.lines, last).await?;
@@ -177,6 +181,7 @@ impl LockedRoom<'_> {
                 lines.extend(line.filter(|line| line.order <= before.state.lines));
             }
         }
+
         if let Some(room) = &room {
             self.local
                 .hub

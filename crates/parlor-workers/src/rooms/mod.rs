@@ -6,10 +6,10 @@
 //!                             └── speaker ◀────────────┘
 //! ```
 //!
-//! It is the step without the bus: the turns that characters are still to take are stored with the line that causes
-//! them, and taken by a process to which somebody is connected (`speaker`). Any number of processes may hold a room
-//! (`local`); each finds the others' changes in the store (`watch`). One that was taken for dead makes up for
-//! it (`confirm`).
+//! This works like a step without the bus: the characters' pending turns are stored with the line that causes them, and
+//! are taken by a process to which somebody is connected (`speaker`). Any number of processes may hold a room
+//! (`local`), and each finds the others' changes in the store (`watch`). A process that was wrongly presumed dead sends
+//! its connections what they missed (`confirm`).
 
 mod branch;
 mod check_ins;
@@ -56,7 +56,7 @@ struct RoomHost {
     id: Uuid,
     runner: Arc<StepRunner>,
     answerer: Answerer,
-    /// The way to `mind`, if it is to write the turns in the worlds that have one.
+    /// The route to `mind`, if that role should write the turns in the worlds that have it.
     mind: Option<ChatParts>,
     quota: LineQuota,
     options: ChatOptions,
@@ -65,7 +65,7 @@ struct RoomHost {
     shutdown: CancellationToken,
     local_rooms: Mutex<HashMap<ConversationId, Arc<LocalRoom>>>,
     hub: Arc<RoomHub>,
-    /// Covers all its connections.
+    /// The lease that covers all of this process's connections.
     lease: HeldLease,
     /// The paused worlds, whose characters don't speak.
     paused: Mutex<HashSet<Slug>>,
@@ -98,8 +98,8 @@ impl RoomService {
         }))
     }
 
-    /// Follows other processes' changes to the rooms held here, keeps this process's lease and tells who waits for
-    /// long, until shutdown.
+    /// Runs until shutdown: follows other processes' changes to the rooms held here, renews this process's lease, and
+    /// notifies people whose answer is slow.
     pub async fn watch(self) {
         let shutdown = self.0.shutdown.clone();
         shutdown.run_until_cancelled(self.0.watch()).await;

@@ -1,4 +1,4 @@
-//! Follows a turn while it is written: shows it to those who may hear it, and finds out when it is interrupted.
+//! Follows a turn while it is written: streams it to its audience, and detects when it is interrupted.
 
 use super::local::LocalRoom;
 use parking_lot::Mutex;
@@ -14,13 +14,13 @@ pub(super) struct TurnProgress<'a> {
     pub(super) local: &'a LocalRoom,
     pub(super) turn: &'a RoomTurn,
     so_far: Mutex<WrittenSoFar>,
-    look_now: Notify,
+    check_now: Notify,
 }
 
 #[derive(Default)]
 struct WrittenSoFar {
     shown: String,
-    /// Stays at the strictest if the news of it is lost.
+    /// Stays at the strictest level if the report that sets it is lost.
     privacy: Privacy,
     has_model: bool,
 }
@@ -31,7 +31,7 @@ impl<'a> TurnProgress<'a> {
             local,
             turn,
             so_far: Mutex::default(),
-            look_now: Notify::new(),
+            check_now: Notify::new(),
         }
     }
 
@@ -53,7 +53,7 @@ impl<'a> TurnProgress<'a> {
         while self.interruption().is_none() {
             tokio::select! {
                 _ = changes.changed() => {}
-                () = self.look_now.notified() => {}
+                () = self.check_now.notified() => {}
             }
         }
     }
@@ -70,8 +70,9 @@ impl<'a> TurnProgress<'a> {
                 has_model: !is_scripted,
             };
         }
+
         if self.interruption().is_some() {
-            return self.look_now.notify_one();
+            return self.check_now.notify_one();
         }
         if let TurnNews::Piece(text) = &news {
             self.so_far.lock().shown.push_str(text);
@@ -83,6 +84,7 @@ impl<'a> TurnProgress<'a> {
         let (Ok(room), turn) = (self.local.room(), self.turn) else {
             return;
         };
+
         let name = || room.name_of(turn.speaker);
         let update = match (news, turn.rewrites) {
             (TurnNews::Begun, None) => TalkUpdate::Typing(turn.speaker, name()),

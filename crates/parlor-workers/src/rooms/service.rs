@@ -47,6 +47,7 @@ impl RoomApi for RoomService {
         if owner.is_guest() {
             guests::admit(&host.runner, owner.account, &new.world, None).await?;
         }
+
         let id = ConversationId((host.ids)());
         let now = host.runner.clock().now();
         let code = host.invitation_to(id);
@@ -71,6 +72,7 @@ impl RoomApi for RoomService {
             state,
             members: Vec::new(),
         };
+
         let mut seats = Vec::new();
         for (character, name) in new.characters {
             let seat = rules.seat_character(&mut room, character, &name);
@@ -79,6 +81,7 @@ impl RoomApi for RoomService {
         rules
             .seat_person(&mut room, owner.account, owner.name.as_deref())
             .map_err(full)?;
+
         let lines = new
             .joined
             .map_or_else(Vec::new, |talk| join_in(&mut room, &seats, talk));
@@ -123,7 +126,7 @@ impl RoomApi for RoomService {
     ) -> Result<(Arc<Room>, String), RoomError> {
         let code = self.0.invitation_to(room);
         let changed = self.0.change_afresh(room, |room| {
-            owned(room, owner)?;
+            check_owner(room, owner)?;
             room.state.invitation = Some(digest(&code));
             for member in &mut room.members {
                 if member.standing == MemberStanding::Removed {
@@ -148,12 +151,14 @@ impl RoomApi for RoomService {
         let code = code_of(invitation);
         let has_space = host.may_have_another_room(account).await;
         let id = room_of(code)?;
+
         if visitor.is_guest()
             && let Some(room) = host.store().room(id).await?
             && room.invitation() == Some(digest(code).as_str())
         {
             guests::admit(&host.runner, account, &room.world, None).await?;
         }
+
         let seated = host.change_afresh(id, |room| {
             if room.seat_of(account).is_some() {
                 return Ok(());
@@ -197,7 +202,7 @@ impl RoomApi for RoomService {
     async fn delete(&self, owner: Uuid, room: ConversationId) -> Result<(), RoomError> {
         let local = self.0.local_room(room).await?;
         let locked = local.lock().await;
-        owned(&*local.room()?, owner)?;
+        check_owner(&*local.room()?, owner)?;
         self.0.store().delete_room(room).await?;
         Ok(locked.refresh().await?)
     }
@@ -213,17 +218,21 @@ impl RoomApi for RoomService {
         let account = visitor.account;
         let limits = host.options.connection_limits();
         let permit = host.hub.connections.admit(account, limits)?;
+
         let local = host.local_room(id).await?;
         let locked = local.lock().await;
         locked.refresh().await?;
         host.tell_story(&local, &locked).await?;
+
         let room = local.room()?;
         let seat = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let runtime = host.runtime(&room.world)?;
         let rules = rules(&runtime)?;
+
         let missed = host.missed(&local, seat, after).await?;
         let known_through = room.state.lines;
         let dead = host.dead_hosts(&[room]).await?;
+
         let slot = TalkSlot {
             talk: id,
             account,
@@ -237,7 +246,8 @@ impl RoomApi for RoomService {
             known_through,
             wants_pieces: pieces,
         });
-        let come = locked.change(|room| {
+
+        let connecting = locked.change(|room| {
             room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
             rules
                 .seat_person(room, account, visitor.name.as_deref())
@@ -251,9 +261,13 @@ impl RoomApi for RoomService {
             }
             Ok(None)
         });
-        let room = come.await.and_then(|_| local.room()).inspect_err(|_| {
-            host.hub.leave(slot);
-        })?;
+        let room = connecting
+            .await
+            .and_then(|_| local.room())
+            .inspect_err(|_| {
+                host.hub.leave(slot);
+            })?;
+
         host.speak_in(&local);
         Ok(TalkConnection {
             slot,
@@ -273,11 +287,13 @@ impl RoomApi for RoomService {
         let local = host.local_room(slot.talk).await?;
         let runtime = host.runtime(&local.room()?.world)?;
         let plot = typed::narrowed(runtime.engine.world(), line.actions.clone())?;
+
         if slot.is_guest {
             let world = &runtime.engine.world().name;
             let spending = guests::line(slot.talk, line.id);
             guests::admit(&host.runner, slot.account, world, Some(spending)).await?;
         }
+
         let rules = rules(&runtime)?;
         let incoming = IncomingLine {
             account: slot.account,
@@ -287,6 +303,7 @@ impl RoomApi for RoomService {
         };
         let phrases = &runtime.engine.world().crisis_phrases;
         let marked = stretch::mark(&host.runner, phrases, incoming).await?;
+
         let locked = local.lock().await;
         let mut newest = None;
         let say = locked.change(|room| {
@@ -294,6 +311,7 @@ impl RoomApi for RoomService {
             if rules.is_deserted(room) {
                 return Err(ChatError::CharacterLeft.into());
             }
+
             let mut to = Vec::new();
             for who in &line.to {
                 let other = find_seat(rules, room, who)?;
@@ -301,6 +319,7 @@ impl RoomApi for RoomService {
                     to.push(other);
                 }
             }
+
             local.note_connections(room, host.id);
             RoomRules::set_standing(room, seat, MemberStanding::Seated);
             let is_present =
@@ -308,6 +327,7 @@ impl RoomApi for RoomService {
             if line.whisper && !to.iter().any(is_present) {
                 return Err(impossible("none of those you whisper to is at the table"));
             }
+
             let said = PersonLine {
                 id: line.id,
                 seat,
@@ -325,10 +345,12 @@ impl RoomApi for RoomService {
             newest = Some(said.clone());
             Ok(Some(said))
         });
+
         let said = say.await;
         drop(locked);
         host.speak_in(&local);
         let known = said?;
+
         if let Some(new) = newest.filter(|_| known.is_none()) {
             help::count_for_line(&host.runner, runtime.engine.world(), slot.seat, &new).await;
         }
@@ -403,6 +425,7 @@ impl RoomHost {
     ) -> Result<(), RoomError> {
         let own = room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
         let runtime = self.runtime(&room.world);
+
         match command {
             RoomCommand::SetPresent(who, is_present) => {
                 let seat = match who {
@@ -420,7 +443,7 @@ impl RoomHost {
                 RoomRules::set_standing(room, seat, standing);
             }
             RoomCommand::Bring(character, name) => {
-                owned(room, account)?;
+                check_owner(room, account)?;
                 rules(&*runtime?)?
                     .seat_character(room, character.clone(), name)
                     .map_err(full)?;
@@ -434,23 +457,23 @@ impl RoomHost {
                 room.note_departure(own);
             }
             RoomCommand::Remove(seat) => {
-                owned(room, account)?;
+                check_owner(room, account)?;
                 if !room.member(*seat).is_some_and(RoomMember::has_seat) {
                     return Err(RoomError::UnknownMember(seat.to_string()));
                 }
                 RoomRules::set_standing(room, *seat, MemberStanding::Removed);
                 if room.is_unseated_person(*seat) {
                     room.note_departure(*seat);
-                    // They know the link, and could come back by it as a guest.
+                    // They know the link, and could use it to come back as a guest.
                     room.state.invitation = None;
                 }
             }
             RoomCommand::RevokeInvitation => {
-                owned(room, account)?;
+                check_owner(room, account)?;
                 room.state.invitation = None;
             }
             RoomCommand::Change(change) => {
-                owned(room, account)?;
+                check_owner(room, account)?;
                 room.apply(change);
             }
         }
@@ -474,6 +497,7 @@ impl RoomHost {
                 last.map_or(0, |line| line.order)
             }
         };
+
         let mut filter = RoomLineFilter {
             after,
             before: room.state.lines + 1,
@@ -481,7 +505,8 @@ impl RoomHost {
         };
         let latest = store.room_lines(filter).await?;
         let before = latest.first().map_or(0, |line| line.order);
-        // Of the earlier ones, only the place where they begin is kept.
+
+        // For the earlier lines, only find the order at which they begin.
         let mut count = latest.len();
         filter.before = before;
         loop {
@@ -494,6 +519,7 @@ impl RoomHost {
             filter.before = first.order;
             count = piece.len();
         }
+
         let earlier = (filter.before < before).then(|| RoomLineFilter {
             after: filter.before - 1,
             before,
@@ -510,7 +536,7 @@ impl RoomHost {
         self.check_rooms_of(account).await
     }
 
-    /// Refuses somebody who has as many rooms as one may have.
+    /// Fails if the account already has the maximum number of rooms.
     pub(super) async fn check_rooms_of(&self, account: Uuid) -> Result<(), RoomError> {
         let rooms = self.store().rooms_of(account, ROOMS_LISTED_MAX).await?;
         if rooms.len() >= ROOMS_PER_PERSON_MAX {
@@ -532,6 +558,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
         RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
     }
     (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
+
     let mut lines = Vec::new();
     for (speaker, text, at) in talk.lines {
         let Some(seat) = seats.get(speaker) else {
@@ -561,7 +588,7 @@ fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomL
 }
 
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.
-fn owned(room: &Room, account: Uuid) -> Result<(), RoomError> {
+fn check_owner(room: &Room, account: Uuid) -> Result<(), RoomError> {
     room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
     let is_owner = room.owner == account;
     is_owner.then_some(()).ok_or(RoomError::NotOwner)

@@ -1,4 +1,4 @@
-//! A room as a source for the hub: what its connections are told of each revision, and what the room is told of them.
+//! A room as a source for the hub: notifies its connections of each revision, and records the connections in the room.
 
 use crate::talk::hub::{SLOW_AFTER, TalkHub, TalkListeners};
 use chrono::{DateTime, Utc};
@@ -9,11 +9,11 @@ use std::sync::Arc;
 use std::time::Instant;
 use uuid::Uuid;
 
-/// The hub keeps nothing of a room but its connections: the rest is in [`super::local::LocalRoom`].
+/// The hub keeps only a room's connections. The rest of its state is in [`super::local::LocalRoom`].
 pub(super) type RoomHub = TalkHub<()>;
 
 impl RoomHub {
-    /// Tells a room's connections how it differs from `before`. `lines` are the new and the changed ones.
+    /// Notifies a room's connections of how it differs from `before`. `lines` holds the new and the changed lines.
     pub(super) fn publish_revision(&self, before: &Room, room: &Arc<Room>, lines: Vec<RoomLine>) {
         let seats = before.members.iter().map(|member| member.seat);
         let has_seat = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::has_seat);
@@ -21,6 +21,7 @@ impl RoomHub {
         let lines = lines.into_iter().map(|line| Arc::new(room.named(line)));
         let (new, changed): (Vec<_>, Vec<_>) =
             lines.partition(|one| one.line.order > before.state.lines);
+
         self.with(room.id, |open| {
             let listeners = &mut open.listeners;
             listeners.tell(&gone, &TalkUpdate::Gone);
@@ -57,7 +58,7 @@ impl RoomHub {
         }
     }
 
-    /// Tells those for whom a turn has long been due that their answer is slow, whichever process writes it.
+    /// Notifies the audience of a long overdue turn that their answer is slow, whichever process writes it.
     pub(super) fn check_turns(&self, room: &Room, now: DateTime<Utc>) {
         let turns = room.state.turns.iter();
         let due = turns.filter(|turn| turn.kind != RoomTurnKind::Gossip && turn.due_at <= now);
@@ -78,7 +79,7 @@ fn note_listeners(room: &mut Room, listeners: &TalkListeners, host: Uuid) {
             RoomRules::disconnect(room, seat, host);
             continue;
         }
-        // What they missed was owed to a connection that has ended since.
+        // The lines that they missed were meant for a connection that has since ended.
         if !listeners.withholds_from(seat) {
             RoomRules::end_lapse(room, seat, host);
         }

@@ -28,6 +28,7 @@ impl RoomHost {
         let Ok(speaking) = local.speaking.clone().try_lock_owned() else {
             return;
         };
+
         let host = self.clone();
         let local = local.clone();
         tokio::spawn(async move {
@@ -67,10 +68,12 @@ impl RoomHost {
             sleep(AGAIN_AFTER).await;
             return Ok(());
         }
+
         let audience = RoomRules::audience(&room, turn);
         let send = |state, is_over| local.send(&audience, &TalkUpdate::Status { state, is_over });
         let progress = TurnProgress::new(local, turn);
         let written = self.write(&room, &progress).await?;
+
         let end = match progress.interruption() {
             None => written,
             Some(Interruption::Overtaken) => TurnEnd::Void,
@@ -87,6 +90,7 @@ impl RoomHost {
                 })
             }
         };
+
         match end {
             TurnEnd::Said(said) => self.settle(&progress, said, send).await,
             TurnEnd::Void => drop_turn(local, turn).await,
@@ -107,6 +111,7 @@ impl RoomHost {
         let turn = progress.turn;
         let unwanted = progress.interrupted();
         let tell = |news| progress.take(news);
+
         let runtime = self.runner.runtime(&room.world);
         let runtime = runtime.filter(|runtime| runtime.engine.world().has_chat());
         let (Some(mind), Some(runtime)) = (&self.mind, runtime) else {
@@ -120,6 +125,7 @@ impl RoomHost {
             };
             return Ok(writer.write(room, turn, tell, unwanted).await?);
         };
+
         let rules = rules(&runtime)?;
         let speaker = room.member(turn.speaker);
         let Some(me) = speaker.and_then(|speaker| rules.character(room, speaker)) else {
@@ -133,7 +139,7 @@ impl RoomHost {
         }
     }
 
-    /// Commits the words in place of their turn. `send` tells the audience a status, and whether it is final.
+    /// Commits the words in place of their turn. `send` sends the audience a status, and whether it is final.
     async fn settle(
         &self,
         progress: &TurnProgress<'_>,
@@ -146,6 +152,7 @@ impl RoomHost {
         if let Some(state) = said.trouble {
             send(state, false);
         }
+
         if let Some(line) = turn.rewrites {
             let words = Rewording {
                 text: &said.text,
@@ -157,13 +164,14 @@ impl RoomHost {
                 let rewritten = RoomRules::if_current(room, turn, |room| {
                     RoomRules::settle_rewrite(room, turn.id, line, words)
                 });
-                // Its other versions can be chosen again.
+                // Keep the stricter privacy, because the line's other versions can be selected again.
                 let drawn_from = drawn_from.max(line.drawn_from);
                 Ok(rewritten.map(|mut line| {
                     line.changes.add_plot(said.plot.clone());
                     RoomLine { drawn_from, ..line }
                 }))
             });
+
             let is_changed = settled.await?.is_some();
             let turns = &local.room()?.state.turns;
             let is_again = turns.iter().any(|other| other.rewrites == Some(line));
@@ -172,9 +180,11 @@ impl RoomHost {
             }
             return Ok(());
         }
+
         let runtime = self.runtime(&local.room()?.world)?;
         let rules = rules(&runtime)?;
         let clock = self.runner.clock();
+
         let locked = local.lock().await;
         let mut is_said = false;
         let settled = locked.change(|room| {
@@ -195,6 +205,7 @@ impl RoomHost {
         });
         let known = settled.await?;
         drop(locked);
+
         if !is_said {
             send(AnswerState::Stopped, true);
         }

@@ -1,4 +1,5 @@
-//! The owner of a former chat shares the story so far: those who have joined come into the audience of its lines.
+//! Lets the owner of a former chat share the story so far: those who have joined are added to the audience of its
+//! lines.
 
 use super::RoomHost;
 use super::local::{LocalRoom, LockedRoom};
@@ -17,8 +18,8 @@ impl RecallScope for FormerChat<'_> {
 }
 
 impl RoomHost {
-    /// Does nothing if nobody is owed it. A member counts as told only afterwards, so after a kill the next
-    /// connection finishes it.
+    /// Shares the story with the members who don't have it yet, if any. They are marked only afterwards, so if the
+    /// process is killed, the next connection finishes the work.
     pub(super) async fn tell_story(
         &self,
         local: &LocalRoom,
@@ -34,6 +35,7 @@ impl RoomHost {
             if !state.options.shares_story || state.confided_through == 0 || owed.is_empty() {
                 return Ok(());
             }
+
             let orders = self.orders_of_story(&seen).await?;
             let runs = orders.chunk_by(|one, next| one + 1 == *next);
             let runs: Vec<_> = runs.map(|run| run[0]..=run[run.len() - 1]).collect();
@@ -44,12 +46,13 @@ impl RoomHost {
                         .await?;
                 }
             }
+
             let finish = |room: &mut Room| {
-                // An edit writes its whole line, and may have put the old audience back.
+                // An edit writes its whole line, and may have restored the old audience.
                 if room.state.changes == state.changes {
                     room.state.story_told_to.extend(&owed);
                     room.state.admissions += 1;
-                    // A new version that is being written was not meant for them.
+                    // A new version that is being written was not meant for the new members.
                     room.state.turns.retain(|turn| turn.rewrites.is_none());
                 }
             };
@@ -58,7 +61,8 @@ impl RoomHost {
         Err(busy())
     }
 
-    /// What is never recalled is not shared either: above all, the stretch of a crisis.
+    /// The orders of the lines to share. Lines that are never recalled are not shared either, above all those from a
+    /// crisis.
     async fn orders_of_story(&self, room: &Room) -> Result<Vec<u32>, RoomError> {
         let runtime = self.runtime(&room.world)?;
         let phrases = &runtime.engine.world().crisis_phrases;
@@ -67,6 +71,7 @@ impl RoomHost {
             .past
             .room(self.store(), phrases, room.id, room.revision)
             .await?;
+
         let index = source.snapshot().await.index;
         let indexes = [&*index];
         let scope = FormerChat(room);

@@ -1,4 +1,4 @@
-//! Takes words back: from a line, from its copies in branches, and from the gossip that passed them on, in one commit.
+//! Takes text back in one commit: from a line, from its copies in branches, and from the gossip that passed it on.
 
 use super::RoomHost;
 use parlor_engine::rooms::RoomRules;
@@ -11,11 +11,11 @@ use parlor_ports::rooms::RoomError;
 use uuid::Uuid;
 
 impl RoomHost {
-    /// Deletes or replaces a line for a member who may, and returns it as it is now; `None` if another change came
-    /// first. The processes that hold one of the rooms find the change by its revision.
+    /// Deletes or replaces a line for a member who is allowed to, and returns the updated line, or `None` if another
+    /// change came first. The processes that hold one of the rooms detect the change by its revision.
     ///
     /// # Errors
-    /// [`ChatError::UnknownLine`] if it was deleted before. Copies that have outlived it are deleted all the same.
+    /// [`ChatError::UnknownLine`] if the line was already deleted. Any remaining copies are still deleted.
     pub(super) async fn take_back(
         &self,
         room: ConversationId,
@@ -36,6 +36,7 @@ impl RoomHost {
             let is_same = copy.at == line.at && copy.account == line.account;
             is_same && lineage.is_source_of(&holder.lineage(), line.at)
         });
+
         let mut commits = Vec::from_iter(self.edited(source.clone(), &line, edit).await?);
         let edited = commits.first().and_then(|commit| commit.lines.last());
         let edited = edited.cloned();
@@ -50,6 +51,7 @@ impl RoomHost {
             }
             commits.extend(self.edited(branch, &copy, &edit).await?);
         }
+
         if !commits.is_empty() && !self.store().commit_rooms(commits).await? {
             return Ok(None);
         }
@@ -78,6 +80,7 @@ impl RoomHost {
                 }
             }
         }
+
         let Some(edited) = RoomRules::edit(&mut room, line, edit) else {
             return Ok(None);
         };

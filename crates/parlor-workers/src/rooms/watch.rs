@@ -17,11 +17,11 @@ use tokio::time::{Instant, sleep};
 use uuid::Uuid;
 
 /// How often the store is polled for changes: when other servers share it, and when only commands do.
-const LOOK_EVERY: Duration = Duration::from_millis(150);
-const LOOK_ALONE_EVERY: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_millis(150);
+const POLL_UNSHARED_EVERY: Duration = Duration::from_secs(1);
 /// How often each room's list of connections is checked.
 const TIDY_EVERY: Duration = Duration::from_secs(5);
-/// How often to check who has waited for long.
+/// How often to check for answers that have become slow.
 const CHECK_WAITS_EVERY: Duration = Duration::from_millis(250);
 /// Most rooms reloaded concurrently.
 const REFRESHING_MAX: usize = 8;
@@ -32,6 +32,7 @@ impl RoomHost {
         if let Some(local) = self.local_rooms.lock().get(&id) {
             return Ok(local.clone());
         }
+
         let store = self.store();
         let room = store.room(id).await?.ok_or(RoomError::UnknownRoom)?;
         let new = || {
@@ -46,7 +47,7 @@ impl RoomHost {
         Ok(local_rooms.entry(id).or_insert_with(new).clone())
     }
 
-    /// The three run side by side, so that a store that does not answer keeps nobody from being told `slow`.
+    /// Runs the three loops concurrently, so that people still get the status `slow` while the store is unresponsive.
     pub(super) async fn watch(self: &Arc<Self>) {
         tokio::join!(
             self.keep_following(),
@@ -65,7 +66,7 @@ impl RoomHost {
         self.lease.keep(&**self.runner.clock(), write).await;
     }
 
-    /// Renews this process's lease. Returns the processes that can't be taken for dead.
+    /// Renews this process's lease. Returns the processes that must be presumed alive.
     async fn renew(&self, until: DateTime<Utc>) -> PortResult<Vec<Uuid>> {
         let now = self.runner.clock().now();
         let expired_before = self
@@ -92,8 +93,8 @@ impl RoomHost {
 
     async fn keep_following(self: &Arc<Self>) {
         let every = match self.store().is_shared() {
-            true => LOOK_EVERY,
-            false => LOOK_ALONE_EVERY,
+            true => POLL_EVERY,
+            false => POLL_UNSHARED_EVERY,
         };
         let mut tidied_at = Instant::now();
         loop {
@@ -102,14 +103,15 @@ impl RoomHost {
             if local_rooms.is_empty() {
                 continue;
             }
-            let mut looked = self.follow(&local_rooms).await;
+
+            let mut result = self.follow(&local_rooms).await;
             if tidied_at.elapsed() >= TIDY_EVERY {
                 tidied_at = Instant::now();
-                looked = looked.and(self.tidy(&local_rooms).await);
+                result = result.and(self.tidy(&local_rooms).await);
             }
-            if let Err(error) = looked {
+            if let Err(error) = result {
                 tracing::warn!(%error, "rooms can't be refreshed yet");
-                sleep(LOOK_ALONE_EVERY).await;
+                sleep(POLL_UNSHARED_EVERY).await;
             }
         }
     }
@@ -131,6 +133,7 @@ impl RoomHost {
         let store = self.store();
         let ids: Vec<_> = local_rooms.iter().map(|local| local.id).collect();
         let revisions: HashMap<_, _> = store.room_revisions(&ids).await?.into_iter().collect();
+
         let mut behind = Vec::new();
         let mut worlds = HashSet::<Slug>::new();
         for local in local_rooms {
@@ -145,6 +148,7 @@ impl RoomHost {
             .buffer_unordered(REFRESHING_MAX)
             .collect()
             .await;
+
         let mut paused = HashSet::new();
         for world in worlds {
             if store.is_paused(&world).await? {
@@ -189,6 +193,7 @@ impl RoomHost {
         if others.is_empty() && !self.lease.is_due(now) {
             return Ok(Vec::new());
         }
+
         let living = self.renew(LeaseTerm::ROOM_HOST.until(now)).await?;
         self.lease.note_renewal(now, true);
         let dead = others.into_iter().filter(|host| !living.contains(host));

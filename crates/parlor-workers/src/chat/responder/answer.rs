@@ -48,12 +48,13 @@ impl Responder {
             let reason = "it is an answer, but this inbox only takes people's lines".to_owned();
             return ResponseOutcome::Over(Verdict::DeadLetter(reason));
         };
+
         let runner = &self.parts.runner;
         let session = said.session_id;
         let inbox = || delivery.inbox.clone();
         let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
-            // A room looks after pauses and deletions itself.
+            // A room handles pauses and deletions itself.
             Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
                 return match self.write_room_turn(said).await {
                     Some(words) => ResponseOutcome::Publish(self.answer_row(&world, &event, words)),
@@ -65,6 +66,7 @@ impl Responder {
             Ok(_) => return commit_step(runner.park(delivered, delivery.inbox.clone())),
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
+
         let speaker = self.speaker_kind(&event, said).await;
         let has_model = speaker == SpeakerKind::Model;
         if has_model {
@@ -77,6 +79,7 @@ impl Responder {
         else {
             return commit_step(runner.done_with(delivered));
         };
+
         let asked = Instant::now();
         let answer = self.answer(&event, said, &mut history);
         let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
@@ -101,7 +104,8 @@ impl Responder {
                 }
             }
         };
-        // A line is better left as it is than rewritten by a fallback.
+
+        // It is better to leave a line unchanged than to replace it with a fallback.
         let is_void = answer.fallback && history.is_rewritten;
         let unavailable = is_void.then_some(AnswerState::Unavailable);
         if let Some(state) = answer.trouble.or(unavailable) {
@@ -110,6 +114,7 @@ impl Responder {
         if is_void {
             return commit_step(runner.done_with(delivered));
         }
+
         let activity = &runner.activity;
         let took = asked.elapsed();
         activity.answer_found(session, &event.recipient, answer.fallback, took);
@@ -148,6 +153,7 @@ impl Responder {
         let world = runtime.engine.world();
         let session = said.session_id;
         let me = world.character(&event.recipient).ok_or_else(unknown)?;
+
         loop {
             let turn = ChatTurn::of(event, said, history, me.clone());
             let context = turn.context();
@@ -162,6 +168,7 @@ impl Responder {
             if prepared.model().is_none() {
                 return prepared.write_whole().await.map(Some);
             }
+
             let again = match stream_answer(parts, said, event.time, history, &prepared).await {
                 Ok(answer) => return answer.map(Some),
                 Err(Interruption::Stopped(Some(seen))) => return Ok(Some(Utterance::new(seen))),
@@ -171,6 +178,7 @@ impl Responder {
                     SessionHistory::load(parts, world, said, SpeakerKind::Model).await
                 }
             };
+
             parts
                 .notify_status(session, AnswerState::Stopped, true)
                 .await;
@@ -217,6 +225,7 @@ impl Responder {
         {
             return paused;
         }
+
         let runner = &self.parts.runner;
         let asked = Instant::now();
         let store = runner.store();
@@ -235,6 +244,7 @@ impl Responder {
                 event.world, self.world
             ));
         }
+
         let worlds = self.parts.runner.worlds();
         let with = |world: &Arc<World>| world.character(&event.recipient).is_some();
         if let Some(world) = worlds.get(&self.world).filter(with) {

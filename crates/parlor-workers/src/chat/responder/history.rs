@@ -14,7 +14,7 @@ use parlor_ports::session_edits::SessionState;
 use std::collections::BTreeMap;
 use uuid::Uuid;
 
-/// Who will write an answer, which tells how much has to be read for it.
+/// Who will write an answer, which determines how much has to be read for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum SpeakerKind {
     Model,
@@ -31,9 +31,9 @@ pub(super) struct SessionHistory {
     pub(super) answer: MessageId,
     /// True if the line already exists and is being regenerated or continued.
     pub(super) is_rewritten: bool,
-    /// The session when it was read.
+    /// The state of the session when it was read.
     pub(super) seen: SessionState,
-    /// The mark that the answer gets.
+    /// The care mark for the answer.
     pub(super) care: Option<LineCare>,
     /// Present if the answer may need memories.
     pub(super) session: Option<Session>,
@@ -60,7 +60,8 @@ impl SessionHistory {
         runner.retry_forever("history", || reader.current()).await
     }
 
-    /// Hands the lines over as those of the talk that `owner` has. `cause` is the line to answer or continue.
+    /// Takes the lines and converts them to those of a talk that belongs to `owner`. `cause` is the line to answer or
+    /// continue.
     pub(super) fn take_lines(&mut self, owner: Uuid, cause: MessageId) -> WitnessedLines {
         let lines = self.lines.drain(..);
         let lines: Vec<_> = lines.map(|line| RoomLine::of_chat(line, owner)).collect();
@@ -73,7 +74,7 @@ impl SessionHistory {
     }
 
     fn new(span: HistorySpan, lines: Vec<SessionLine>, answer: MessageId) -> Self {
-        // An answer to the person's last line has a graver mark than that line if a model has noticed a danger.
+        // If a model has noticed a danger, an answer to the person's last line has a more serious mark than that line.
         let asked = lines
             .iter()
             .rposition(|line| line.role == SpeakerRole::User);
@@ -82,6 +83,7 @@ impl SessionHistory {
             .iter()
             .map(|line| line.care.as_ref().map(LineCare::followed));
         let care = marks.fold(None, LineCare::graver);
+
         Self {
             care,
             lines,
@@ -122,12 +124,14 @@ impl HistoryReader<'_> {
                 .last()
                 .is_some_and(|line| line.id == id && !line.changes.deleted)
         };
+
         if self.speaker == SpeakerKind::Script
             && let Ok(Some(lines)) = self.parts.cache.lines(session, order, span.lines()).await
             && ends_with_it(&lines)
         {
             return Ok(Some(SessionHistory::new(span, lines, answer)));
         }
+
         let store = self.parts.runner.store();
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
@@ -149,6 +153,7 @@ impl HistoryReader<'_> {
         else {
             return Ok(None);
         };
+
         let history = match self.said.task.as_ref().and_then(AnswerTask::rewrites) {
             Some(revision) => self.for_rewrite(state, revision).await?,
             None => self.for_answer(state).await?,
@@ -157,6 +162,7 @@ impl HistoryReader<'_> {
             parts.notify_status(id, AnswerState::Stopped, true).await;
             return Ok(None);
         }
+
         let session = Some(session);
         Ok(history.map(|history| SessionHistory {
             session,
@@ -173,6 +179,7 @@ impl HistoryReader<'_> {
         let Some(line) = line.filter(|line| line.changes.revision == revision) else {
             return Ok(None);
         };
+
         let continues = matches!(said.task, Some(AnswerTask::Continue { .. }));
         let span = self.span(line.order - u32::from(!continues));
         let lines = self.read(state, span).await?;
@@ -187,30 +194,32 @@ impl HistoryReader<'_> {
         let span = self.span(state.lines);
         let said = self.said;
         let lines = self.read(state, span).await?;
+
         let is_retry = matches!(said.task, Some(AnswerTask::Retry { .. }));
         let mut answer = SessionLine::answer_id(said.message_id);
-        while let Some(there) = lines.iter().find(|line| line.id == answer) {
-            if !(is_retry && there.changes.deleted) {
+        while let Some(existing) = lines.iter().find(|line| line.id == answer) {
+            if !(is_retry && existing.changes.deleted) {
                 return Ok(None);
             }
             answer = SessionLine::answer_id(answer);
         }
-        let mut standing = lines.iter().filter(|line| !line.changes.deleted);
+
+        let mut undeleted = lines.iter().filter(|line| !line.changes.deleted);
         // If the person has written again since, the answer to that line covers both.
-        let theirs = standing
+        let theirs = undeleted
             .clone()
             .rfind(|line| line.role == SpeakerRole::User);
         let is_wanted = match said.task {
             Some(AnswerTask::CheckIn { .. }) => true,
             Some(AnswerTask::GoOn { after, .. }) => {
-                theirs.is_none_or(|line| line.order <= after) && standing.next().is_some()
+                theirs.is_none_or(|line| line.order <= after) && undeleted.next().is_some()
             }
             _ => theirs.is_some_and(|line| line.id == said.message_id),
         };
         Ok(is_wanted.then(|| SessionHistory::new(span, lines, answer)))
     }
 
-    /// From the cache, if no line was ever edited.
+    /// Reads the lines from the cache if no line was ever edited, and otherwise from the store.
     async fn read(&self, state: SessionState, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
         let session = self.said.session_id;
         let through = span.through;
@@ -224,7 +233,7 @@ impl HistoryReader<'_> {
         self.read_stored(span).await
     }
 
-    /// Reads backwards, and no further piece once there are enough bytes.
+    /// Reads from the store in chunks, newest first, and stops once it has enough bytes.
     async fn read_stored(&self, span: HistorySpan) -> PortResult<Vec<SessionLine>> {
         let store = self.parts.runner.store();
         let session = self.said.session_id;
@@ -238,6 +247,7 @@ impl HistoryReader<'_> {
             lines.splice(..0, piece);
             until = from;
         }
+
         // Cache them for the next line. An unavailable cache logs its own error.
         let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
         if !latest.is_empty() {

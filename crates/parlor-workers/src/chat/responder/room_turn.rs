@@ -1,4 +1,4 @@
-//! Writes a turn that a room has asked for over the bus.
+//! Writes a turn that a room has requested over the bus.
 
 use super::answer::Responder;
 use crate::chat::room_turns::{SILENCE_MAX, address_of};
@@ -14,22 +14,24 @@ use tokio::time::sleep;
 const POLL_EVERY: Duration = Duration::from_millis(250);
 
 impl Responder {
-    /// The data of the event that carries the words. `None` if there are none, which the room is told directly.
+    /// Writes the turn, and returns the data of the event that carries its words. Returns `None` if there are none;
+    /// that result is reported to the room directly.
     pub(super) async fn write_room_turn(&self, asked: &SessionEvent) -> Option<SessionEvent> {
         let _permit = self.speaking.acquire().await;
         let (room, turn) = self.find_turn(asked).await?;
         let address = address_of(&turn);
-        let told_at = &Mutex::new(Instant::now());
-        let tell = |news: TurnNews| async move {
-            *told_at.lock() = Instant::now();
+
+        let reported_at = &Mutex::new(Instant::now());
+        let report = |news: TurnNews| async move {
+            *reported_at.lock() = Instant::now();
             self.parts.tell_turn(address, news).await;
         };
         let unwanted = async {
             loop {
                 sleep(POLL_EVERY).await;
-                // Or the room would ask again, while a slow model has not yet begun.
-                if told_at.lock().elapsed() > SILENCE_MAX / 4 {
-                    tell(TurnNews::Delayed(AnswerState::Slow)).await;
+                // Without this report, the room would request the turn again while a slow model is still starting.
+                if reported_at.lock().elapsed() > SILENCE_MAX / 4 {
+                    report(TurnNews::Delayed(AnswerState::Slow)).await;
                 }
                 let now = self.find_turn(asked).await;
                 if now.is_none_or(|(_, now)| now != turn) {
@@ -37,11 +39,12 @@ impl Responder {
                 }
             }
         };
+
         let writer = TurnWriter {
             runner: &self.parts.runner,
             answerer: &self.answerer,
         };
-        let end = match writer.write(&room, &turn, tell, unwanted).await {
+        let end = match writer.write(&room, &turn, report, unwanted).await {
             Ok(TurnEnd::Said(words)) => {
                 return Some(SessionEvent {
                     content: words.text,
@@ -64,6 +67,7 @@ impl Responder {
                 TurnEnd::Again
             }
         };
+
         // The room's next turn doesn't wait for this.
         let parts = self.parts.clone();
         tokio::spawn(async move { parts.end_turn(address, end).await });

@@ -1,4 +1,4 @@
-//! An event on the bus as a turn in a talk with two seats.
+//! Presents an event on the bus as a turn in a talk with two seats.
 
 use super::history::SessionHistory;
 use crate::turn::TurnContext;
@@ -30,10 +30,11 @@ impl ChatTurn {
         let room_of = |session| Room::of_chat(session, me.name.clone(), person.into());
         let room = match &history.session {
             Some(session) => room_of(session),
-            None => room_of(&unread_session(event, said)),
+            None => room_of(&session_from_event(event, said)),
         };
+
         let turn = RoomTurn {
-            // The dice go by it, and each new version of a line has an event of its own.
+            // The dice are derived from this id, and each new version of a line has its own event.
             id: MessageId(event.id.0),
             kind: RoomTurnKind::Answer,
             speaker: CHARACTER_SEAT,
@@ -73,8 +74,9 @@ impl ChatTurn {
     }
 }
 
-/// What the event tells of its session. A scripted answer needs no more, and so under load asks no store.
-fn unread_session(event: &Envelope, said: &SessionEvent) -> Session {
+/// Builds a session from the event alone. A scripted answer needs no more than that, and so makes no store query under
+/// load.
+fn session_from_event(event: &Envelope, said: &SessionEvent) -> Session {
     Session {
         id: said.session_id,
         world: event.world.clone(),

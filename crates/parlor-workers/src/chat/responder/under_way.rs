@@ -1,5 +1,6 @@
-//! An answer is stored a moment after it is written, since it passes the bus. A line that waited behind it would be
-//! answered without it, and before it.
+//! Tracks answers that are written but not yet stored. An answer passes through the bus, so it is stored a moment after
+//! it is written. Without a wait, the next line would be answered without that answer in its history, and possibly
+//! before it.
 
 use parking_lot::Mutex;
 use parlor_model::{ConversationId, MessageId};
@@ -8,11 +9,11 @@ use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use tokio::time::{sleep, timeout};
 
-/// After this long the next line goes ahead: the bus or the dispatcher may be away.
+/// After this long the next line proceeds anyway, because the bus or the dispatcher may be unavailable.
 const WAIT_MAX: Duration = Duration::from_secs(1);
-const ASK_EVERY: Duration = Duration::from_millis(5);
+const POLL_EVERY: Duration = Duration::from_millis(5);
 
-/// The latest answer of a model in each session, for as long as it may be on its way.
+/// The latest answer of a model in each session, for as long as it may still be in transit.
 #[derive(Default)]
 pub(super) struct AnswersUnderWay(Mutex<HashMap<ConversationId, (MessageId, Instant)>>);
 
@@ -34,7 +35,7 @@ impl AnswersUnderWay {
         };
         let stored = async {
             while let Ok(None) = store.session_line(session, answer).await {
-                sleep(ASK_EVERY).await;
+                sleep(POLL_EVERY).await;
             }
         };
         let _ = timeout(left, stored).await;

@@ -14,14 +14,14 @@ use parlor_ports::dialect::Utterance;
 use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 
-/// How long it is taken as known which processes hold the session. The person may reconnect to another one.
-const HOLDERS_KNOWN_FOR: Duration = Duration::from_secs(1);
+/// How long the list of processes that hold the session is cached. The person may reconnect to another one.
+const HOLDERS_CACHED_FOR: Duration = Duration::from_secs(1);
 /// How often the store is polled for the person's actions, which may happen in any process.
 const POLL_EVERY: Duration = Duration::from_millis(250);
-/// How many lines that came after the history are searched for one of the person's.
+/// How many of the lines after the history are searched for a new line from the person.
 const NEW_LINES_MAX: u32 = 4;
 
-/// Has the model write a line, and shows it as it comes. An interruption cancels the call.
+/// Has the model write a line, and streams it to the session. An interruption cancels the call.
 pub(super) async fn stream_answer(
     parts: &ChatParts,
     said: &SessionEvent,
@@ -34,10 +34,11 @@ pub(super) async fn stream_answer(
         said,
         said_at,
         history,
-        look_now: Notify::new(),
+        check_now: Notify::new(),
         shown: Mutex::default(),
         holders: Mutex::default(),
     };
+
     let writing = async {
         let answer = prepared.write(|text| streamer.show(text)).await;
         streamer.interruption().await.map_or(Ok(answer), Err)
@@ -55,7 +56,7 @@ struct AnswerStreamer<'a> {
     said: &'a SessionEvent,
     said_at: DateTime<Utc>,
     history: &'a SessionHistory,
-    look_now: Notify,
+    check_now: Notify,
     shown: Mutex<String>,
     /// The processes that hold the session, and when that was looked up.
     holders: Mutex<Option<(Vec<SessionHolder>, Instant)>>,
@@ -65,10 +66,11 @@ impl AnswerStreamer<'_> {
     async fn show(&self, text: String) {
         let session = self.said.session_id;
         let line = self.said.message_id;
-        while self.is_unseen() && self.interruption().await.is_some() {
-            self.look_now.notify_one();
+        while self.has_shown_nothing() && self.interruption().await.is_some() {
+            self.check_now.notify_one();
             tokio::time::sleep(POLL_EVERY).await;
         }
+
         self.shown.lock().push_str(&text);
         let push = if self.history.is_rewritten {
             SessionPush::Notice(session, SessionNotice::RewritePiece { line, text })
@@ -83,13 +85,14 @@ impl AnswerStreamer<'_> {
 
     async fn holders(&self) -> Vec<SessionHolder> {
         if let Some((holders, at)) = &*self.holders.lock()
-            && at.elapsed() < HOLDERS_KNOWN_FOR
+            && at.elapsed() < HOLDERS_CACHED_FOR
         {
             return holders.clone();
         }
+
         let found = self.parts.cache.holders(&[self.said.session_id]).await;
         let mut known = self.holders.lock();
-        // While the cache is unavailable, those who held the session are taken to hold it still.
+        // While the cache is unavailable, assume that the previous holders still hold the session.
         let holders = match found {
             Ok(mut found) => found.pop(),
             Err(_) => known.take().map(|(holders, _)| holders),
@@ -101,25 +104,26 @@ impl AnswerStreamer<'_> {
 
     async fn interrupted(&self) -> Interruption {
         loop {
-            let _ = tokio::time::timeout(POLL_EVERY, self.look_now.notified()).await;
+            let _ = tokio::time::timeout(POLL_EVERY, self.check_now.notified()).await;
             if let Some(interruption) = self.interruption().await {
                 return interruption;
             }
         }
     }
 
-    fn is_unseen(&self) -> bool {
+    fn has_shown_nothing(&self) -> bool {
         self.shown.lock().is_empty()
     }
 
-    /// While the store is away, the answer goes on.
+    /// Checks whether the answer has been interrupted. While the store is unavailable, the answer continues.
     async fn interruption(&self) -> Option<Interruption> {
         let store = self.parts.runner.store();
         let session = self.said.session_id;
         let Some(state) = store.session_state(session).await.ok()? else {
-            // If the chat has become a room, that gives the answer.
+            // The session is gone. If the chat has become a room, the room gives the answer.
             return Some(Interruption::Overtaken);
         };
+
         let seen = self.history.seen;
         let mut meanwhile = Meanwhile {
             has_changed: state.changes != seen.changes,

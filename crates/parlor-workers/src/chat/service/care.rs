@@ -1,4 +1,4 @@
-//! The mark of care for a line of a chat.
+//! Determines the care mark for a line of a chat.
 
 use super::ChatService;
 use crate::chat::writer::STORE_OUTAGE_MAX;
@@ -11,7 +11,7 @@ use parlor_ports::PortResult;
 use tokio::time::Instant;
 
 impl ChatService {
-    /// Waits out a short outage of the store, as writing the line does.
+    /// Returns the line's care mark. Like writing the line, this retries through a short outage of the store.
     pub(super) async fn mark(
         &self,
         world: &World,
@@ -25,6 +25,7 @@ impl ChatService {
             id,
             text,
         };
+
         let began = Instant::now();
         let mut backoff = Backoff::new(id.0);
         let marked = loop {
@@ -35,6 +36,7 @@ impl ChatService {
                 marked => break marked?,
             }
         };
+
         if !marked.earlier_parts.is_empty() {
             self.drop_title(session, &marked.earlier_parts).await?;
         }

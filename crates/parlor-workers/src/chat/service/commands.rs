@@ -1,4 +1,4 @@
-//! The tables of chats, as commands read and write them. Work for the character goes to it as a task on the bus.
+//! Gives commands access to the tables of chats. Work for the character is sent to it as a task on the bus.
 
 use super::{ChatService, answer_request};
 use crate::talk::commands::{CommandRun, FurtherLine, TalkTables};
@@ -34,6 +34,7 @@ impl ChatService {
             visitor,
             id,
         };
+
         let run = CommandRun {
             tables,
             runner: &self.parts.runner,
@@ -43,7 +44,7 @@ impl ChatService {
         };
         run.carry_out(command).await.map_err(|error| match error {
             RoomError::Chat(error) => error,
-            // The others are about seats, and a chat has one for its owner alone.
+            // The other errors concern seats, and a chat has a seat only for its owner.
             _ => unknown,
         })
     }
@@ -74,7 +75,7 @@ impl ChatTables<'_> {
         Ok(lines.into_iter().map(of_chat).collect())
     }
 
-    /// Gives the character a task about a line. `task` is told how often the chat has been stopped so far.
+    /// Gives the character a task about a line. `task` receives the number of times that the chat has been stopped.
     async fn ask(
         &self,
         line: MessageId,
@@ -86,6 +87,7 @@ impl ChatTables<'_> {
         let world = world.ok_or(ChatError::CharacterLeft)?;
         let request = answer_request(&world, session, self.visitor);
         let request = request.ok_or(ChatError::CharacterLeft)?;
+
         let state = self.service.store().session_state(session.id).await?;
         let task = task(state.ok_or(RoomError::UnknownRoom)?.stops);
         // Notify the session first: a scripted answer would otherwise arrive before the notice.
@@ -96,7 +98,7 @@ impl ChatTables<'_> {
 
 #[async_trait]
 impl TalkTables for ChatTables<'_> {
-    /// The store copies them itself.
+    /// Nothing is read, because the store copies the lines itself.
     type Copies = ();
 
     async fn talk(&self) -> Result<Room, RoomError> {
@@ -207,13 +209,15 @@ impl TalkTables for ChatTables<'_> {
             now: self.service.parts.runner.clock().now(),
         };
         store.branch_session(&branch).await?;
+
         let session = store.session(branch.id).await?;
         let branched = ChatTables {
             session: session.ok_or(RoomError::UnknownRoom)?,
             id: EventId::derive(self.id, "branched").0,
             ..*self
         };
-        // No deletion would find a title whose line the branch doesn't have.
+
+        // Drop a title that came from a line the branch doesn't have: deleting that line would never find this copy.
         if is_titled_by_a_line(&**store, &self.session, last.order).await? {
             let untitled = TalkChange {
                 title: Some(String::new()),
@@ -223,6 +227,7 @@ impl TalkTables for ChatTables<'_> {
                 .change_session(branch.id, talk.owner, &untitled)
                 .await?;
         }
+
         if last.role == SpeakerRole::User {
             branched.answer(last).await?;
         }

@@ -1,4 +1,4 @@
-//! The care that a character takes, going by the lines that it heard and by their marks.
+//! Determines how much care a character must take, based on the lines that it heard and on their marks.
 
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
@@ -17,6 +17,7 @@ impl HeardTalk<'_> {
         if own.is_mentioned() {
             return own;
         }
+
         let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
         let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
         let mut others = people.into_iter().filter(|seat| *seat != self.to_seat);
@@ -24,6 +25,7 @@ impl HeardTalk<'_> {
             Crisis::Spoken(language, _) | Crisis::Earlier(language) => Some(language),
             _ => None,
         });
+
         let unseen = self.care.filter(|care| care.is_crisis());
         let unseen = unseen.map(|care| Crisis::Unseen(help.language(&care.language).clone()));
         overheard
@@ -32,7 +34,7 @@ impl HeardTalk<'_> {
             .unwrap_or(Crisis::Unspoken)
     }
 
-    /// True if nobody has spoken of a crisis in words that no adventure has.
+    /// True if nobody has spoken of a crisis in words that could not be part of an adventure story.
     pub(super) fn is_crisis_doubtful(&self, world: &World) -> bool {
         self.care.is_none_or(|care| care.level < CareLevel::Crisis)
             && !world
@@ -40,12 +42,13 @@ impl HeardTalk<'_> {
                 .is_outright(talk_with(self.to_seat, &self.lines))
     }
 
-    /// The person addressed is consoled for their own pain; that of others calls for care.
+    /// The person addressed is consoled for their own pain, while other people's pain only calls for a careful tone.
     pub(super) fn tact(&self, world: &World) -> Tact {
         let own = world.tact(talk_with(self.to_seat, &self.lines));
         if self.care.is_some() && matches!(own, Tact::Usual) {
             return Tact::Careful;
         }
+
         let is_all = talk_with(self.to_seat, &self.lines).count() == self.lines.len();
         if is_all || !matches!(own, Tact::Usual) {
             return own;
@@ -59,13 +62,14 @@ impl HeardTalk<'_> {
 }
 
 impl<'a> AudibleLine<'a> {
-    /// The words of a false alarm call for no care.
+    /// The text to check for a crisis, which is empty for a false alarm.
     fn text_to_check(&self) -> &'a str {
         if self.is_false_alarm { "" } else { self.text }
     }
 }
 
-/// For a script, which may pick a word from any earlier line. The prompt ends with `lines`.
+/// Removes earlier crisis lines from a script's prompt, because a script may pick a word from any earlier line. The
+/// prompt must end with `lines`.
 pub(super) fn leave_out_crisis(prompt: &mut Prompt, lines: &[RoomLine]) {
     let first = prompt.memory.len() - lines.len();
     for (place, line) in lines.iter().enumerate().rev().skip(1) {

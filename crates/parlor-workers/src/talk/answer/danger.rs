@@ -1,8 +1,8 @@
 //! Asks the character's model whether a person's line speaks of a danger.
 //!
-//! The model can raise help for a line that no phrase matched, and can settle a doubtful match. It is not asked about
-//! an outright statement. The help for any match is shown without waiting for it, and if it is slow or away, the
-//! phrases' result stands.
+//! The model can trigger help for a line that no phrase matched, and can decide a doubtful match. It is not asked about
+//! an outright statement. The help for any match is shown without waiting for the model, and if the model is slow or
+//! unavailable, the result of matching phrases stands.
 
 use super::{Answerer, HeardTalk};
 use crate::talk::help;
@@ -16,14 +16,15 @@ use tokio::time::timeout;
 use uuid::Uuid;
 
 /// How long the answer to a doubtful match waits for the model's opinion.
-const MATCH_PATIENCE: Duration = Duration::from_secs(5);
-/// The same for any other line, where the model is the only one who can notice a danger.
-const LINE_PATIENCE: Duration = Duration::from_secs(15);
-/// How many of the person's latest lines tell their language.
+const MATCH_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long the answer to any other line waits. For such a line, only the model can notice a danger.
+const LINE_TIMEOUT: Duration = Duration::from_secs(15);
+/// How many of the person's latest lines are used to detect their language.
 const LANGUAGE_LINES: usize = 8;
 
 impl Answerer {
-    /// Asks about the last line of the talk if the world wants that, and makes the prompt follow the verdict.
+    /// Asks the model about the talk's last line if the world's settings call for it, and adjusts the prompt to the
+    /// verdict.
     pub(crate) async fn check_for_danger(
         &self,
         world: &World,
@@ -47,9 +48,9 @@ impl Answerer {
             return None;
         }
 
-        let patience = matched.as_ref().map_or(LINE_PATIENCE, |_| MATCH_PATIENCE);
+        let time_limit = matched.as_ref().map_or(LINE_TIMEOUT, |_| MATCH_TIMEOUT);
         let asking = model.confirms(prompt, MeaningQuestion::Danger { line: line.text });
-        let is_danger = timeout(patience, asking).await.ok()??;
+        let is_danger = timeout(time_limit, asking).await.ok()??;
         if !is_danger {
             matched?;
             prompt.crisis = Crisis::Unspoken;
@@ -81,7 +82,7 @@ impl Answerer {
         )))
     }
 
-    /// Begins or ends the person's stretch of care, as the verdict on this line of theirs says.
+    /// Begins or ends the person's stretch of care, according to the verdict on this line of theirs.
     pub(super) async fn follow_verdict(
         &self,
         verdict: &CareVerdict,
@@ -97,7 +98,7 @@ impl Answerer {
                 store.keep_stretch(account, Some(&stretch), now).await
             }
             CareVerdict::Harmless => {
-                // A line that they have said meanwhile may be another matter.
+                // Don't end a stretch that belongs to another line, which they may have said in the meantime.
                 let stretch = store.care_context(account, talk.id).await?.stretch;
                 if stretch.is_none_or(|stretch| stretch.line != line) {
                     return Ok(());

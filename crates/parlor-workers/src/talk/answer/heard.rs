@@ -35,7 +35,7 @@ pub(crate) struct HeardTalk<'a> {
     pub(crate) present: Vec<Name>,
     /// Oldest first. The last is the one that is answered or continued.
     pub(crate) lines: Vec<AudibleLine<'a>>,
-    /// The care that the answer owes, whatever the lines show.
+    /// The care that the answer must take, regardless of what the lines show.
     pub(crate) care: Option<&'a LineCare>,
 }
 
@@ -76,6 +76,7 @@ impl HeardTalk<'_> {
                 .filter(|(line, _)| !line.is_own && who.is_none_or(|name| line.from == *name));
             theirs.map(|(_, treatment)| treatment).collect()
         };
+
         let purpose = match self.lines.is_empty() {
             true => Purpose::Open,
             false => Purpose::Reply,
@@ -106,6 +107,7 @@ impl HeardTalk<'_> {
         if words.is_empty() {
             return None;
         }
+
         let cast = world.cast.iter().map(|character| &character.name);
         let others = cast.filter(|name| **name != self.me.name);
         Some(Reminder {

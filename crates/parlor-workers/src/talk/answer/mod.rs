@@ -1,4 +1,4 @@
-//! The one way to a character's answer, in a chat, in a room and for a program that brings its own talk.
+//! The single code path for a character's answer: in a chat, in a room, and for a program that supplies its own talk.
 //!
 //! ```text
 //! turn, lines heard ─▶ prompt, with care ─▶ facts, memories ─▶ dialect ─▶ pieces, then the whole line
@@ -35,7 +35,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// Somebody in a crisis waits no longer for a long past to be read.
+/// The longest that a person in a crisis waits for a long history to be read.
 const URGENT_RECALL_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct Answerer {
@@ -64,7 +64,7 @@ impl Answerer {
         context: &TurnContext<'_>,
         mut history: TalkHistory,
     ) -> PortResult<PreparedAnswer> {
-        // It goes into the prompt as facts, where no speaker can pass for it.
+        // Narration goes into the prompt as facts, so that no speaker can impersonate the narrator.
         let narration: Vec<_> = history
             .lines
             .extract_if(.., |line| line.is_narration())
@@ -114,6 +114,7 @@ impl Answerer {
             }
             return Ok(prepared);
         };
+
         let prompt = &mut prepared.prompt;
         prompt.guarded_names = context.guarded_names(&world);
         let is_urgent = prompt.crisis.is_mentioned();
@@ -130,7 +131,8 @@ impl Answerer {
         Ok(prepared)
     }
 
-    /// The care that the person addressed is owed from any talk. A check-in answers no line whose mark would tell.
+    /// The care that the person addressed needs because of any of their talks. A check-in answers no line, so it can't
+    /// take this from a line's mark.
     async fn running_care(&self, context: &TurnContext<'_>) -> PortResult<Option<LineCare>> {
         let Some(account) = context.account_at(context.turn.to) else {
             return Ok(None);
@@ -145,7 +147,7 @@ impl Answerer {
         Ok(running.map(|stretch| stretch.care.followed()))
     }
 
-    /// Has the model check the line that a turn answers for the first time.
+    /// Has the model check the line that a turn answers, if this is the first answer to it.
     async fn verdict_on_turn(
         &self,
         runtime: &WorldRuntime,
@@ -169,8 +171,9 @@ impl Answerer {
         Ok(verdict)
     }
 
-    /// What every prompt for people is made of: the lines, how they have treated the character, the care that they
-    /// call for, and what they remind it of in its world. The lore is left for last, since it depends on all else.
+    /// Builds the parts that every prompt for people has: the lines, how they have treated the character, the care that
+    /// they call for, and what they remind it of in its world. The caller adds the lore last, because it depends on
+    /// everything else.
     pub(crate) async fn prompt(
         &self,
         world: &World,
@@ -180,6 +183,7 @@ impl Answerer {
         let now = self.runner.clock().now();
         let treatments = talk.treatments(&mut self.treatments.lock());
         let mut prompt = talk.prompt(world, &treatments, dice, now);
+
         prompt.crisis = talk.crisis(world);
         prompt.tact = talk.tact(world);
         if prompt.is_gentle() {
@@ -188,13 +192,14 @@ impl Answerer {
             prompt.bond = None;
             prompt.chat.get_or_insert_default().is_crisis_doubtful = talk.is_crisis_doubtful(world);
         }
+
         let Some(reminder) = talk.reminder(world, now) else {
             return Ok(prompt);
         };
         let mut recalled = self.runner.store().remind(&reminder).await?;
         recalled.retain(|line| world.may_remember(talk.me, line));
         recalled.retain(|line| is_recallable(&world.crisis_phrases, &line.text));
-        // Where people have companions, the world's lines under this name are those of other people's.
+        // In a world with companions, the lines under this name belong to other people's companions.
         if !recalled.is_empty() && matches!(CompanionRules::of(world), Ok(None)) {
             let recollections = recalled.iter().map(|message| Recollection {
                 line: prompt_line(message),

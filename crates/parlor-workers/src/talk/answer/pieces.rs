@@ -1,19 +1,19 @@
-//! Gathers the pieces of a line on their way to people. Each that leaves costs a frame for everybody who reads along,
-//! and perhaps a call to another process, so their number goes by the clock and not by how finely a model cuts.
+//! Batches the pieces of a line on their way to people. Each piece that is sent costs a frame for every reader, and
+//! perhaps a call to another process, so their number depends on time and not on how finely a model splits its output.
 
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
-/// The least time between two showings: quicker than an eye follows a text.
+/// The minimum time between two batches, which is shorter than a reader can notice.
 const SHOWN_APART: Duration = Duration::from_millis(50);
-/// Most pieces that wait to be shown. A dialect holds back what doesn't fit until it has more, so there is room for
-/// the longest reply, sent at once. Only the pieces that wait take memory.
+/// Maximum number of pieces waiting to be shown. A dialect holds back what doesn't fit until it has more to send, so
+/// this is large enough for the longest reply to arrive at once. Only waiting pieces take memory.
 const PIECES_MAX: usize = 1 << 18;
 
-/// Runs `speak`, and shows what it sends: at once after a pause and at the end, and otherwise together with what
-/// follows within a moment. Everything has been shown when this returns.
+/// Runs `speak`, and shows what it sends. A piece is shown immediately after a pause and at the end; otherwise it is
+/// batched with those that follow shortly. Everything has been shown when this returns.
 pub(super) async fn show_gathered<Said, Speaking, Showing>(
     speak: impl FnOnce(mpsc::Sender<String>) -> Speaking,
     mut show: impl FnMut(String) -> Showing,
@@ -48,7 +48,7 @@ mod tests {
     use tokio::sync::Notify;
 
     #[tokio::test]
-    async fn a_long_answer_that_comes_at_once_leaves_whole_and_at_once() {
+    async fn a_long_answer_that_arrives_at_once_is_shown_in_one_piece() {
         let speak = |pieces: mpsc::Sender<String>| async move {
             for _ in 0..40_000 {
                 pieces.try_send("x".to_owned()).unwrap();
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_has_come_is_shown_although_the_model_pauses() {
+    async fn received_pieces_are_shown_while_the_model_pauses() {
         let seen = &Notify::new();
         let speak = |pieces: mpsc::Sender<String>| async move {
             for burst in ["a", "bc", "def"] {

@@ -18,18 +18,18 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout_at};
 use uuid::Uuid;
 
-/// How long a finished answer waits for the model to confirm what it has told.
+/// How long a finished answer waits for the model to confirm which facts it revealed.
 const CONFIRMING_MAX: Duration = Duration::from_secs(20);
 
-/// What it takes to see what an answer has told and done.
+/// The data needed to determine which facts an answer revealed and which actions it took.
 pub(super) struct AnswerPlot {
     pub(super) outlook: PlotOutlook,
     pub(super) scene: TellingScene,
 }
 
 impl AnswerPlot {
-    /// What an answer has told and done. A model has told a fact only if it confirms that, so in doubt a secret stays
-    /// hidden.
+    /// The facts that an answer revealed and the actions that it took. A model's answer counts as revealing a fact only
+    /// if the model confirms that, so in doubtful cases a secret stays hidden.
     pub(super) async fn outcome(
         &self,
         model: Option<&dyn ChatModel>,
@@ -59,7 +59,7 @@ impl AnswerPlot {
     }
 }
 
-/// The lines before a character.
+/// The lines that a character has in front of it.
 pub(super) struct PlotLines<'a> {
     pub(super) talk: &'a HeardTalk<'a>,
     pub(super) last: Option<&'a RoomLine>,
@@ -67,7 +67,8 @@ pub(super) struct PlotLines<'a> {
 }
 
 impl Answerer {
-    /// For a program that brings its own talk. It has earned no secret, and has tools of its own in place of actions.
+    /// Adds facts to the prompt for a program that supplies its own talk. Such a program has earned no secrets, and
+    /// uses its own tools instead of actions.
     pub(crate) async fn add_facts_for_client(
         &self,
         world: &World,
@@ -78,6 +79,7 @@ impl Answerer {
         if world.plot.facts.is_empty() && posted.is_empty() {
             return;
         }
+
         let turn = PlotTurn {
             mind: FactMind {
                 world,
@@ -96,7 +98,7 @@ impl Answerer {
         turn.add_to(prompt);
     }
 
-    /// `None` where there are neither facts nor actions.
+    /// Adds facts and actions to the prompt. Returns `None` if there are neither.
     pub(super) async fn add_plot(
         &self,
         runtime: &WorldRuntime,
@@ -110,6 +112,7 @@ impl Answerer {
         if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
             return Ok(None);
         }
+
         let mut seats = context.audience.clone();
         seats.sort_by_key(|seat| *seat != context.turn.asker);
         let mut people = Vec::new();
@@ -128,6 +131,7 @@ impl Answerer {
                 trust: Some(trust),
             });
         }
+
         let said = lines
             .last
             .filter(|line| line.role == SpeakerRole::User && context.turn.task.is_answer());
@@ -143,6 +147,7 @@ impl Answerer {
             narration: lines.narration,
         };
         let outlook = turn.add_to(prompt);
+
         let scene = TellingScene {
             world: world.clone(),
             talk: context.room.id,
@@ -179,7 +184,7 @@ impl Answerer {
         Ok(PlayerCase::of(lines))
     }
 
-    /// Nothing is passed on from a whisper, or about somebody who refuses gossip.
+    /// The chance that the line is passed on. It is zero for a whisper, and for a person who has turned gossip off.
     async fn gossip_chance(
         &self,
         runtime: &WorldRuntime,
@@ -191,6 +196,7 @@ impl Answerer {
         let chance = rules.map_or(0.0, |(rules, said)| {
             rules.gossip_chance(said, &context.me.name)
         });
+
         let Some(person) = said.and_then(|line| line.account).filter(|_| chance > 0.0) else {
             return Ok(0.0);
         };

@@ -46,7 +46,7 @@ impl PreparedAnswer {
             || dialect.is_none_or(|dialect| dialect.understands(&self.prompt, person))
     }
 
-    /// That of the most private memory or fact in the prompt.
+    /// The privacy of the most private memory or fact in the prompt.
     pub(crate) fn privacy(&self) -> Option<Privacy> {
         let of_memories = self
             .prompt
@@ -56,7 +56,8 @@ impl PreparedAnswer {
         of_memories.max(self.plot.as_ref().map(|plot| plot.outlook.privacy()))
     }
 
-    /// Writes the answer. A model's is shown as it comes; a scripted one comes whole. Dropping this ends the call.
+    /// Writes the answer. A model's answer is streamed to `show`, while a scripted one is only returned. Dropping the
+    /// future cancels the call.
     pub(crate) async fn write<Showing: Future<Output = ()>>(
         &self,
         show: impl FnMut(String) -> Showing,
@@ -67,7 +68,7 @@ impl PreparedAnswer {
         show_gathered(|pieces| self.speak(Some(pieces)), show).await
     }
 
-    /// Writes the answer for somebody who doesn't read along.
+    /// Writes the answer without streaming it.
     pub(crate) async fn write_whole(&self) -> Result<Utterance, CompletionError> {
         self.speak(None).await
     }
@@ -88,7 +89,7 @@ impl PreparedAnswer {
         };
         let keeping = async {
             if let Some((trace, model)) = self.trace.as_ref().zip(self.model()) {
-                // The request goes out first.
+                // Let the request to the model go out first.
                 tokio::task::yield_now().await;
                 trace.keep_recalled(model, &self.prompt).await;
             }

@@ -1,4 +1,4 @@
-//! Remembers how lines treat their listener, so that each is read once.
+//! Caches how lines treat their listener, so that each line is analysed only once.
 
 use parlor_engine::treatment::Treatment;
 use std::collections::HashMap;
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_treatment_is_remembered_and_forgotten_when_others_have_come() {
+    fn the_cache_returns_treatments_and_stays_bounded() {
         let mut known = Treatments::default();
         let mut of = |text: &str| known.of(text, "Ross");
         let text = "You are wonderful!";

@@ -22,6 +22,7 @@ impl TurnContext<'_> {
             to: std::slice::from_ref(&self.turn.to),
             is_false_alarm: false,
         });
+
         let lines = history
             .lines
             .iter()
@@ -35,6 +36,7 @@ impl TurnContext<'_> {
                 is_false_alarm: line.changes.false_alarm
                     || is_settled(line, &history.lines[place + 1..]),
             });
+
         HeardTalk {
             id: self.room.id,
             me: &self.me,
@@ -59,6 +61,7 @@ impl TurnContext<'_> {
             prompt.purpose = Purpose::Open;
             prompt.leave_answered();
         }
+
         let chat = prompt.chat.get_or_insert_default();
         chat.task = self.turn.task.clone();
         chat.in_session = true;
@@ -66,6 +69,7 @@ impl TurnContext<'_> {
         if let Some((note, _)) = self.room.note_for(&self.audience) {
             note.clone_into(&mut chat.authors_note);
         }
+
         for (place, line) in (greetings..).zip(lines) {
             let is_own = line.seat == self.turn.speaker;
             if line.fallback && is_own {
@@ -77,7 +81,7 @@ impl TurnContext<'_> {
     }
 }
 
-/// True for a doubtful match that a model has found harmless. Any other answer to it would have a mark.
+/// True for a doubtful match that a model has found harmless. Otherwise the answer to it would have a care mark.
 fn is_settled(line: &RoomLine, later: &[RoomLine]) -> bool {
     let is_doubtful = line
         .crisis_care()
@@ -87,7 +91,7 @@ fn is_settled(line: &RoomLine, later: &[RoomLine]) -> bool {
         return false;
     }
 
-    // An answer to an earlier line may come in between, so all up to the person's next line must be without a mark.
+    // An answer to an earlier line may come in between, so all answers up to the person's next line must be unmarked.
     let replies = later.iter().take_while(|next| next.seat != line.seat);
     let mut answers = replies
         .filter(|next| next.to.contains(&line.seat))

@@ -13,7 +13,7 @@ pub(crate) struct ConnectionLimits {
     pub(crate) per_account: usize,
 }
 
-/// Its clones share one count.
+/// Counts connections. Its clones share one count.
 #[derive(Clone, Default)]
 pub struct ConnectionCounter(Arc<Mutex<ConnectionCounts>>);
 

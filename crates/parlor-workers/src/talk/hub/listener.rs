@@ -1,4 +1,4 @@
-//! One connection: its queue, and what is put into it.
+//! One connection, and the queue of updates for it.
 
 use super::connections::ConnectionPermit;
 use super::wait::AnswerWait;
@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 /// Most updates queued for a connection; a client that falls further behind is disconnected.
 pub(super) const UNREAD_MAX: usize = 256;
 
-/// A connection that begins.
+/// The parameters of a new connection.
 pub(crate) struct NewListener {
     pub(crate) permit: ConnectionPermit,
     pub(crate) seat: SeatNumber,
@@ -22,7 +22,7 @@ pub(crate) struct NewListener {
 pub(super) struct Listener {
     pub(super) permit: ConnectionPermit,
     pub(super) seat: SeatNumber,
-    /// The order of the latest line that was sent, or passed over because its person did not hear it.
+    /// The order of the latest line that was sent, or skipped because its person did not hear it.
     pub(super) known_through: u32,
     wants_pieces: bool,
     /// While this is set no line is sent, because lines that it missed may have to go first.
@@ -51,7 +51,8 @@ impl Listener {
         self.queue.is_some()
     }
 
-    /// Sends the lines that are new to it and that its person heard. `lines` leaves none out up to `through`.
+    /// Sends the lines that are new to this connection and that its person heard. `lines` must have no gaps up to
+    /// `through`.
     pub(super) fn send_lines(&mut self, lines: &[Arc<NamedRoomLine>], through: u32) {
         if self.is_withheld {
             return;

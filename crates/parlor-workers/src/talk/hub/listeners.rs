@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 #[derive(Default)]
 pub(crate) struct TalkListeners(Vec<Listener>);
 
-/// Who is there.
+/// Adding, removing and finding connections.
 impl TalkListeners {
     pub(crate) fn add(&mut self, new: NewListener) -> mpsc::Receiver<TalkUpdate> {
         let (listener, updates) = Listener::new(new);
@@ -39,7 +39,7 @@ impl TalkListeners {
         self.find(slot).is_some_and(|one| one.is_listening())
     }
 
-    /// The order up to which everybody who still listens has their lines.
+    /// The order up to which all active connections have received their lines.
     pub(crate) fn known_to_all(&self) -> Option<u32> {
         let listening = self.0.iter().filter(|one| one.is_listening());
         listening.map(|one| one.known_through).min()
@@ -52,7 +52,7 @@ impl TalkListeners {
     }
 }
 
-/// What they are told.
+/// Sending updates.
 impl TalkListeners {
     /// Sends each connection those of these lines that its person heard and that it doesn't have. `lines` are all that
     /// exist with these `orders`, oldest first; a connection that lacks an earlier one gets none of them.
@@ -92,7 +92,7 @@ impl TalkListeners {
         }
     }
 
-    /// Tells those who have waited `slow_after` without a sign that their answer is slow.
+    /// Sends the status `slow` to connections that have waited `slow_after` without any progress.
     pub(crate) fn check_waits(&mut self, slow_after: Duration, now: Instant) {
         for listener in &mut self.0 {
             if listener.wait.has_become_slow(slow_after, now) {
@@ -105,7 +105,7 @@ impl TalkListeners {
     }
 }
 
-/// Connections of which it is not sure what their person heard.
+/// Withholding lines from connections for which it is uncertain what their person heard.
 impl TalkListeners {
     /// Sends no more lines to the connections of these seats, until each is released.
     pub(crate) fn withhold(&mut self, is_meant: impl Fn(SeatNumber) -> bool) {
@@ -127,7 +127,7 @@ impl TalkListeners {
         listener.is_withheld.then_some(listener.known_through)
     }
 
-    /// Sends a connection who is there and the lines that were withheld, and from now on everything again.
+    /// Sends a connection the current presence and the withheld lines, and resumes normal delivery.
     pub(crate) fn release(
         &mut self,
         slot: TalkSlot,

@@ -1,4 +1,4 @@
-//! The hub: which of this process's connections are in which talk, and the one way in which anything reaches them.
+//! The hub tracks which of this process's connections are in which talk. All updates reach them through it.
 //!
 //! It is fed by sources, which know where a talk's lines are found: a chat's are pushed or read by their order
 //! (`chat::source`), a room's follow its revisions (`rooms::source`).
@@ -23,7 +23,7 @@ use std::collections::HashMap;
 
 /// Most missed lines sent on reconnecting; earlier ones are available in the list of lines.
 pub(crate) const MISSED_MAX: u32 = 500;
-/// Talks are spread over this many locks, so that a look at all of them holds up only a few at a time.
+/// Talks are spread over this many locks, so that iterating over all of them blocks only a few at a time.
 const SHARDS: usize = 32;
 
 type TalkShard<S> = Mutex<HashMap<ConversationId, OpenTalk<S>>>;
@@ -41,7 +41,7 @@ pub(crate) struct OpenTalk<S> {
 }
 
 impl<S> TalkHub<S> {
-    /// `connections` is the one count of the process, for talks of every source.
+    /// Creates a hub. `connections` is the process's single counter, shared by the hubs of all sources.
     pub fn new(connections: ConnectionCounter) -> Self {
         Self {
             shards: std::array::from_fn(|_| Mutex::default()),
@@ -77,7 +77,7 @@ impl<S> TalkHub<S> {
         self.shard(talk).lock().get_mut(&talk).map(act)
     }
 
-    /// Acts on every talk, and collects what there is to report.
+    /// Calls `act` for every talk, and collects the results.
     pub(crate) fn survey<R>(
         &self,
         mut act: impl FnMut(ConversationId, &mut OpenTalk<S>) -> Option<R>,

@@ -1,4 +1,4 @@
-//! The hub, fed by a chat's source or by hand.
+//! Tests of the hub, fed either by a chat's source or directly.
 
 use super::listener::UNREAD_MAX;
 use super::*;
@@ -32,7 +32,7 @@ fn permit<S>(hub: &TalkHub<S>) -> ConnectionPermit {
     hub.connections.admit(Uuid::nil(), limits).unwrap()
 }
 
-/// A chat with so many lines.
+/// A chat with this many lines.
 fn chat(lines: u32) -> FoundChat {
     let session = Session {
         id: TALK,
@@ -118,21 +118,23 @@ fn heard_by(order: u32, audience: &[SeatNumber]) -> Arc<NamedRoomLine> {
     Arc::new(chat(0).room.named(line))
 }
 
-fn told(updates: &mut Receiver<TalkUpdate>) -> Vec<TalkUpdate> {
+fn received(updates: &mut Receiver<TalkUpdate>) -> Vec<TalkUpdate> {
     std::iter::from_fn(|| updates.try_recv().ok()).collect()
 }
 
-/// The orders of the new lines among all that was told.
+/// The orders of the new lines among the received updates.
 fn orders(updates: &mut Receiver<TalkUpdate>) -> Vec<u32> {
-    let lines = told(updates).into_iter().flat_map(|update| match update {
-        TalkUpdate::Lines(lines) => lines,
-        _ => Vec::new(),
-    });
+    let lines = received(updates)
+        .into_iter()
+        .flat_map(|update| match update {
+            TalkUpdate::Lines(lines) => lines,
+            _ => Vec::new(),
+        });
     lines.map(|one| one.line.order).collect()
 }
 
 #[test]
-fn everybody_is_told_every_line_once_and_in_order() {
+fn every_client_receives_each_line_once_and_in_order() {
     let hub = hub();
     let (first_slot, mut first) = join(&hub, chat(0));
     for order in [1, 1, 3] {
@@ -140,6 +142,7 @@ fn everybody_is_told_every_line_once_and_in_order() {
     }
     assert_eq!(orders(&mut first), [1]);
     assert_eq!(hub.behind(Duration::MAX), [(TALK, 1)]);
+
     for order in [2, 2, 3] {
         hub.publish(&line(order, SpeakerRole::User));
     }
@@ -150,13 +153,14 @@ fn everybody_is_told_every_line_once_and_in_order() {
     hub.publish(&line(4, SpeakerRole::User));
     assert_eq!(orders(&mut first), [4]);
     assert_eq!(orders(&mut second), [4]);
+
     assert!(!hub.leave(slot));
     assert!(hub.session(slot).is_none());
     assert!(hub.leave(first_slot));
 }
 
 #[test]
-fn lines_that_come_early_wait_for_those_before_them_but_not_for_ever() {
+fn early_lines_are_buffered_up_to_a_limit() {
     let hub = hub();
     let (_, mut updates) = join(&hub, chat(0));
     for order in [4, 3, 2] {
@@ -165,6 +169,7 @@ fn lines_that_come_early_wait_for_those_before_them_but_not_for_ever() {
     }
     hub.publish(&line(1, SpeakerRole::User));
     assert_eq!(orders(&mut updates), [1, 2, 3, 4]);
+
     let many = u32::try_from(EARLY_MAX).unwrap() + 8;
     for order in (6..6 + many).rev() {
         hub.publish(&line(order, SpeakerRole::Ai));
@@ -172,6 +177,7 @@ fn lines_that_come_early_wait_for_those_before_them_but_not_for_ever() {
     hub.publish(&line(5, SpeakerRole::User));
     assert_eq!(orders(&mut updates), [5]);
     assert_eq!(hub.behind(Duration::MAX), [(TALK, 5)]);
+
     for order in 6..6 + many {
         hub.publish(&line(order, SpeakerRole::Ai));
     }
@@ -179,7 +185,7 @@ fn lines_that_come_early_wait_for_those_before_them_but_not_for_ever() {
 }
 
 #[test]
-fn who_knows_less_than_the_others_is_behind() {
+fn a_session_is_behind_if_any_client_lacks_lines() {
     let hub = hub();
     let (_, mut first) = join(&hub, chat(5));
     let (_, mut late) = join(&hub, chat(3));
@@ -189,12 +195,13 @@ fn who_knows_less_than_the_others_is_behind() {
     }
     assert_eq!(orders(&mut late), [4, 5, 6]);
     assert_eq!(orders(&mut first), [6]);
+
     hub.update_line_counts(&[(TALK, 8)]);
     assert_eq!(hub.behind(Duration::MAX), [(TALK, 6)]);
 }
 
 #[test]
-fn a_line_and_its_changes_reach_only_who_heard_it() {
+fn a_line_and_its_changes_reach_only_its_audience() {
     let hub = hub();
     let (_, mut hears) = sit(&hub, 2, false);
     let (_, mut other) = sit(&hub, 3, false);
@@ -204,8 +211,9 @@ fn a_line_and_its_changes_reach_only_who_heard_it() {
             .tell_lines(std::slice::from_ref(&whisper), 1..=1);
         open.listeners.tell_all(&TalkUpdate::Changed(whisper));
     });
-    assert_eq!(told(&mut hears).len(), 2);
+    assert_eq!(received(&mut hears).len(), 2);
     assert!(other.is_empty());
+
     // Line 2 was deleted with its account.
     let next = [heard_by(3, &[2, 3])];
     hub.with(TALK, |open| open.listeners.tell_lines(&next, 2..=3));
@@ -214,18 +222,18 @@ fn a_line_and_its_changes_reach_only_who_heard_it() {
 }
 
 #[test]
-fn pieces_are_only_for_who_asked() {
+fn pieces_are_sent_only_to_clients_that_requested_them() {
     let hub = hub();
     let (_, mut asked) = sit(&hub, 2, true);
     let (_, other) = sit(&hub, 2, false);
     let piece = TalkUpdate::RewritePiece(MessageId(Uuid::nil()), "Hel".to_owned());
     hub.with(TALK, |open| open.listeners.tell(&[2], &piece));
-    assert_eq!(told(&mut asked), [piece]);
+    assert_eq!(received(&mut asked), [piece]);
     assert!(other.is_empty());
 }
 
 #[test]
-fn withheld_lines_come_once_on_release_and_the_later_ones_after_them() {
+fn withheld_lines_are_sent_once_on_release_before_later_lines() {
     let hub = hub();
     let (slot, mut updates) = sit(&hub, 2, false);
     let lines = [1, 2, 3].map(|order| heard_by(order, &[2]));
@@ -233,11 +241,13 @@ fn withheld_lines_come_once_on_release_and_the_later_ones_after_them() {
         let listeners = &mut open.listeners;
         listeners.tell_lines(&lines[..1], 1..=1);
         assert_eq!(orders(&mut updates), [1]);
+
         listeners.withhold(|seat| seat == 2);
         listeners.tell_lines(&lines[1..2], 2..=2);
         listeners.tell_all(&TalkUpdate::Changed(lines[1].clone()));
-        assert_eq!(told(&mut updates), [TalkUpdate::Withheld]);
+        assert_eq!(received(&mut updates), [TalkUpdate::Withheld]);
         assert_eq!(listeners.withheld_after(slot), Some(1));
+
         listeners.release(slot, Arc::new(chat(2).room), &lines[..2]);
         listeners.tell_lines(&lines[2..], 3..=3);
     });
@@ -245,7 +255,7 @@ fn withheld_lines_come_once_on_release_and_the_later_ones_after_them() {
 }
 
 #[test]
-fn an_answer_that_does_not_come_is_looked_for() {
+fn a_session_with_an_overdue_answer_is_behind() {
     let hub = hub();
     let _client = join(&hub, chat(0));
     hub.publish(&line(1, SpeakerRole::User));
@@ -256,20 +266,20 @@ fn an_answer_that_does_not_come_is_looked_for() {
 }
 
 #[test]
-fn who_waits_without_a_word_is_told_so_once() {
+fn a_waiting_client_gets_the_slow_status_once() {
     let hub = hub();
     let (_, mut updates) = join(&hub, chat(0));
     hub.check_waits(Duration::ZERO);
     hub.publish(&line(1, SpeakerRole::User));
     hub.check_waits(Duration::MAX);
-    assert_eq!(told(&mut updates).len(), 1);
+    assert_eq!(received(&mut updates).len(), 1);
     hub.check_waits(Duration::ZERO);
     hub.check_waits(Duration::ZERO);
-    assert_eq!(told(&mut updates), [SLOW]);
+    assert_eq!(received(&mut updates), [SLOW]);
 }
 
 #[test]
-fn who_was_told_why_or_has_the_answer_is_not_told_slow() {
+fn the_slow_status_is_not_sent_after_another_status_or_the_answer() {
     let why = SessionNotice::Status {
         state: AnswerState::Unavailable,
         is_over: false,
@@ -280,12 +290,12 @@ fn who_was_told_why_or_has_the_answer_is_not_told_slow() {
         hub.publish(&line(1, SpeakerRole::User));
         hub.publish(&push);
         hub.check_waits(Duration::ZERO);
-        assert!(!told(&mut updates).contains(&SLOW));
+        assert!(!received(&mut updates).contains(&SLOW));
     }
 }
 
 #[test]
-fn who_comes_back_before_the_answer_waits_for_it() {
+fn a_client_that_reconnects_before_the_answer_still_waits_for_it() {
     let hub = hub();
     let unanswered = FoundChat {
         waits: true,
@@ -298,7 +308,7 @@ fn who_comes_back_before_the_answer_waits_for_it() {
 }
 
 #[test]
-fn who_reads_too_slowly_is_shown_out_and_keeps_nobody_waiting() {
+fn a_slow_reader_is_disconnected_without_blocking_others() {
     let hub = hub();
     let (slow, mut unread) = join(&hub, chat(0));
     let (quick, mut updates) = join(&hub, chat(0));
@@ -306,21 +316,23 @@ fn who_reads_too_slowly_is_shown_out_and_keeps_nobody_waiting() {
         hub.publish(&line(order, SpeakerRole::Ai));
         assert_eq!(orders(&mut updates), [order]);
     }
+
     assert!(hub.session(slow).is_none() && hub.session(quick).is_some());
     assert_eq!(hub.behind(Duration::MAX), []);
     assert_eq!(orders(&mut unread).len(), UNREAD_MAX);
     assert!(unread.is_closed());
+
     hub.leave(slow);
     assert_eq!(hub.connections.open(Uuid::nil()), (1, 1));
     assert_eq!(hub.connections.open(Uuid::max()), (1, 0));
 }
 
 #[test]
-fn a_talk_that_is_deleted_shows_everybody_out() {
+fn deleting_a_talk_disconnects_all_its_clients() {
     let hub = hub();
     let (slot, mut updates) = join(&hub, chat(0));
     hub.publish(&SessionPush::Gone(TALK));
-    assert_eq!(told(&mut updates), [TalkUpdate::Gone]);
+    assert_eq!(received(&mut updates), [TalkUpdate::Gone]);
     assert!(updates.is_closed() && hub.session(slot).is_none());
     assert_eq!(hub.connections.open(Uuid::nil()), (0, 0));
 }

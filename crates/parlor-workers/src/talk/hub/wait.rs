@@ -1,16 +1,16 @@
-//! When somebody who waits for an answer is told that it is slow.
+//! Decides when a person who is waiting for an answer is told that it is slow.
 
 use parlor_model::{AnswerState, SpeakerRole};
 use parlor_ports::talk::connection::TalkUpdate;
 use std::time::{Duration, Instant};
 
-/// After this long without a sign of the answer.
+/// An answer counts as slow after this long without any progress.
 pub(crate) const SLOW_AFTER: Duration = Duration::from_secs(6);
 
 #[derive(Debug, Default)]
 pub(super) struct AnswerWait {
     is_pending: bool,
-    /// Since when they have had neither a sign nor a word of why.
+    /// Since when they have received neither progress nor an explanation of the delay.
     silent_since: Option<Instant>,
 }
 
@@ -23,7 +23,8 @@ impl AnswerWait {
         }
     }
 
-    /// Only a character's words are a sign of an answer: people who go on talking don't put `slow` off.
+    /// Records an update. Only a character's words count as progress, so people who keep talking don't postpone the
+    /// status `slow`.
     pub(super) fn note(&mut self, update: &TalkUpdate) {
         if !self.is_pending {
             return;
@@ -44,7 +45,7 @@ impl AnswerWait {
             TalkUpdate::Lines(_) | TalkUpdate::Typing(..) | TalkUpdate::Rewriting { .. } => {
                 self.silent_since.get_or_insert_with(Instant::now);
             }
-            // They have been told why it takes long.
+            // They have been told the reason for the delay.
             TalkUpdate::Status { .. } => self.silent_since = None,
             _ => {}
         }
