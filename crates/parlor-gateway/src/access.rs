@@ -1,7 +1,7 @@
-//! Who may see and do what. This is the one place that decides it, and every route asks it.
+//! Authorization: who may see and do what. All of it is decided here, and every route checks here.
 //!
-//! A route takes a [`Viewer`] as an argument. It is never refused by itself: whoever asks for nothing that
-//! needs a name gets it, whatever else their request shows.
+//! A route takes a [`Viewer`] as an argument. Extracting it never fails: a request that needs no identity succeeds,
+//! whatever credentials it presents.
 //!
 //! ```text
 //! async fn cast(viewer: Viewer, State(app): State<AppState>, Path(name): Path<String>) -> .. {
@@ -15,8 +15,8 @@
 //! | [`CastView::may_see`], and talk with | everybody | everybody who knows the id | the owner |
 //! | [`Viewer::may_read_persona`] | the owner; everybody in an open world, where the operator made them | the owner | the owner |
 //!
-//! Worlds with `access = "session"` are entered as a whole by administrators alone. What people have there is
-//! theirs, and has routes of its own that take a [`Person`].
+//! Only administrators may enter a world with `access = "session"` as a whole. People's own data in such a world has
+//! separate routes, which take a [`Person`].
 
 use crate::auth::{Auth, Person, invalid_token, sign_in_required};
 use crate::operator::{self, Ops};
@@ -188,6 +188,7 @@ impl Viewer {
         if kept.owner.is_none() || self.is_admin() {
             return Ok(());
         }
+
         let character = world.character(&kept.slug);
         if !character.is_some_and(|character| self.may_list(character)) {
             return Err(unknown_character(world, kept.address.as_str()));
@@ -237,13 +238,13 @@ impl Viewer {
         self.account() == Some(talk.owner) || self.is_admin() || self.operate().is_ok()
     }
 
-    /// True if they may see what language models cost in every world, and why they failed. These figures name
-    /// nobody, and whoever chooses the model must know its bill.
+    /// True if they may see what language models cost in every world, and why they failed. These figures identify
+    /// nobody, and whoever chooses the model needs to know what it costs.
     pub(crate) fn may_see_all_usage(&self) -> bool {
         self.is_admin() || self.operates.is_ok()
     }
 
-    /// True if they may ask a world's characters for a line. A person may wherever they could have a chat.
+    /// True if they may ask a world's characters for a line. A person may do so wherever they could have a chat.
     pub(crate) fn may_talk_in(&self, world: &World) -> bool {
         self.may_enter(world) || self.cast_view().may_talk_in(world)
     }

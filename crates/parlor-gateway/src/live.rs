@@ -97,6 +97,7 @@ impl LiveView {
                     retry.failed().await;
                 }
             }
+
             if let Ok(Err(_)) = tokio::time::timeout(POLL, commits.changed()).await {
                 // The store's commit channel has closed: it is shutting down.
                 tokio::time::sleep(POLL).await;
@@ -112,6 +113,7 @@ impl LiveView {
             self.send(FrameBatch::render(now, Vec::new(), &self.worlds));
             return Ok((now, 0));
         };
+
         let changes = self.store.changes(at, BATCH_MAX).await?;
         let read = changes.len();
         if read == 0 {
@@ -148,6 +150,7 @@ impl LiveView {
             .with("limit", max)
             .with_header(header::RETRY_AFTER, HeaderValue::from_static("10")));
         }
+
         gauge!(LIVE_READERS).increment(1);
         Ok(ReaderSlot(self.clone()))
     }

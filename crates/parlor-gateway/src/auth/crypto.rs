@@ -1,4 +1,5 @@
-//! Lets jsonwebtoken compute with ring, which TLS needs anyway. Its own providers would add a second such library.
+//! A jsonwebtoken crypto provider based on ring, which TLS needs anyway. The crate's own providers would add a second
+//! crypto library.
 
 use jsonwebtoken::crypto::{CryptoProvider, JwtSigner, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{Error, ErrorKind};
@@ -11,10 +12,11 @@ static RING: CryptoProvider = CryptoProvider {
     key_utils: KeyUtils::new_unimplemented(),
 };
 
-/// Call it before signing or verifying. A program that embeds Parlor keeps the provider that it has.
+/// Installs the provider; call it before signing or verifying. If a program that embeds Parlor has installed one, that
+/// is kept.
 pub(super) fn install() {
     if CryptoProvider::try_get_default().is_none() {
-        // It fails only if another thread was quicker.
+        // This only fails if another thread installed a provider first.
         let _ = RING.install_default();
     }
 }
@@ -65,8 +67,8 @@ impl signature::Verifier<Vec<u8>> for RingVerifier {
                 return None;
             };
             let key = RsaPublicKeyComponents {
-                n: number(n),
-                e: number(e),
+                n: without_leading_zeros(n),
+                e: without_leading_zeros(e),
             };
             key.verify(parameters, message, signature).ok()
         };
@@ -74,6 +76,7 @@ impl signature::Verifier<Vec<u8>> for RingVerifier {
             let key = UnparsedPublicKey::new(scheme, self.key.try_get_as_bytes().ok()?);
             key.verify(message, signature).ok()
         };
+
         let verified = match self.algorithm {
             Algorithm::RS256 => rsa(&scheme::RSA_PKCS1_2048_8192_SHA256),
             Algorithm::RS384 => rsa(&scheme::RSA_PKCS1_2048_8192_SHA384),
@@ -97,6 +100,6 @@ impl JwtVerifier for RingVerifier {
 }
 
 /// Drops the leading zeros that some issuers add.
-fn number(bytes: &[u8]) -> &[u8] {
+fn without_leading_zeros(bytes: &[u8]) -> &[u8] {
     &bytes[bytes.iter().take_while(|byte| **byte == 0).count()..]
 }

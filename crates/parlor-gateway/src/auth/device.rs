@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_browser_or_a_program_is_known_by_its_header() {
+    fn the_user_agent_identifies_a_browser_or_a_program() {
         let firefox = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
         let webkit = "AppleWebKit/537.36 (KHTML, like Gecko)";
         let edge = format!(

@@ -13,7 +13,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// How long the cached list counts as up to date.
-const KNOWN_FOR: Duration = Duration::from_millis(500);
+const CACHED_FOR: Duration = Duration::from_millis(500);
 /// How often the list is read while somebody is connected.
 const POLL_EVERY: Duration = Duration::from_secs(1);
 /// How long a token check waits for the store before falling back on the cached list.
@@ -39,7 +39,7 @@ struct SignInSet {
     connected: HashMap<Uuid, SignInConnections>,
     /// The cursor into the list; `None` before the first read.
     next: Option<u64>,
-    /// When it was last asked for.
+    /// When the list was last requested from the store.
     read_at: Option<Instant>,
     /// Whether a task is polling the list, as one does while anybody is connected.
     is_followed: bool,
@@ -53,7 +53,7 @@ struct SignInConnections {
 
 impl SignInSet {
     fn is_fresh(&self) -> bool {
-        self.read_at.is_some_and(|at| at.elapsed() < KNOWN_FOR)
+        self.read_at.is_some_and(|at| at.elapsed() < CACHED_FOR)
     }
 
     fn add(&mut self, ids: Vec<Uuid>, next: u64) {
@@ -108,11 +108,13 @@ impl EndedSignIns {
         if known.ended.contains_key(&sign_in) {
             over.cancel();
         }
+
         if !known.is_followed {
             known.is_followed = true;
             tokio::spawn(follow(Arc::downgrade(self)));
         }
         drop(known);
+
         SignInWatch {
             shared: self.clone(),
             sign_in,
@@ -122,22 +124,24 @@ impl EndedSignIns {
         }
     }
 
-    /// Reads new entries. Concurrent callers wait for the read in progress; with `if_old`, they skip their own read
-    /// if the list is then fresh.
-    async fn read(&self, if_old: bool) -> PortResult<()> {
+    /// Reads new entries. Concurrent callers wait for the read in progress; with `only_if_stale`, they skip their own
+    /// read if the list is then fresh.
+    async fn read(&self, only_if_stale: bool) -> PortResult<()> {
         let _reading = self.reading.lock().await;
         let next = {
             let known = self.known.lock();
-            if if_old && known.is_fresh() {
+            if only_if_stale && known.is_fresh() {
                 return Ok(());
             }
             known.next
         };
+
         let read = self.store.ended_grants(next.unwrap_or(0));
         let read = timeout(READ_TIME_MAX, read).await.unwrap_or_else(|late| {
             let what = "the list of ended sign-ins can't be read";
             Err(PortError::retryable(what, late))
         });
+
         let mut known = self.known.lock();
         match read {
             Ok(ended) => known.add(ended.ids, ended.next),
@@ -184,7 +188,7 @@ pub(crate) struct SignInWatch {
 }
 
 impl SignInWatch {
-    /// For a connection that would last for ever.
+    /// Waits until the sign-in ends or its token expires. For connections that would otherwise stay open indefinitely.
     pub(crate) async fn ended(&self) -> SignInEnd {
         let left = self.valid_for.saturating_sub(self.began_at.elapsed());
         tokio::select! {
@@ -193,7 +197,8 @@ impl SignInWatch {
         }
     }
 
-    /// For a request that waits for one answer, and gets it even if its token expires meanwhile.
+    /// Waits until the sign-in ends. For a request that waits for one answer, which it gets even if its token expires
+    /// meanwhile.
     pub(crate) async fn signed_out(&self) {
         self.over.cancelled().await;
     }

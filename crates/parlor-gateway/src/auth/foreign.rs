@@ -23,7 +23,7 @@ const USER_BYTES_MAX: usize = 255;
 const NO_PASSWORD: &str = "!";
 /// Maximum number of the subject's characters used in the username.
 const SHOWN_CHARS_MAX: usize = 48;
-/// A request under way outlives its token, so the sign-in that can end it has to as well.
+/// A request in progress can outlive its token, so the sign-in must too, or ending it could not stop the request.
 const GRANT_OUTLASTS: TimeDelta = TimeDelta::hours(12);
 
 impl IssuedClaims {
@@ -40,10 +40,11 @@ impl IssuedClaims {
         }
     }
 
-    /// The same for one token all day, so that only a renewed one writes to the store.
+    /// When the sign-in expires. For a given token the result is the same all day, so only a renewed token causes a
+    /// write to the store.
     fn sign_in_ends_at(&self, now: DateTime<Utc>) -> DateTime<Utc> {
         let today = now.date_naive().and_time(NaiveTime::MIN).and_utc();
-        // A sign-in that has run out may be ended, and a session must be able to rest without that.
+        // An expired sign-in may be ended, which must not happen to a session that is merely idle.
         let outlasts = if self.session.is_some() {
             GRANT_LIFE
         } else {
@@ -128,6 +129,7 @@ impl Auth {
         let Some(subject) = shown_subject(new) else {
             return Ok(());
         };
+
         // A hyphen sorts before the digits of any suffix.
         let start = Username::new(format!("{subject}+-")).ok();
         let next = self.store.accounts(start.as_ref(), 1).await?;
@@ -156,6 +158,7 @@ impl Auth {
             Some((grant, _, account)) if grant.expires_at >= claims.sign_in_ends_at(now) => account,
             _ => self.sign_in_foreign(&claims).await?,
         };
+
         let person = Person {
             account: account.id,
             username: account.username,
@@ -174,9 +177,11 @@ impl Auth {
         // A token for an account that was just deleted must not recreate it.
         self.ended.look().await;
         self.refuse_if_ended(claims.sign_in()).await?;
+
         let account = self
             .foreign_account(&claims.issuer, &claims.subject, claims.name.as_deref())
             .await?;
+
         let now = self.clock.now();
         let expires_at = claims.sign_in_ends_at(now);
         if self
@@ -186,6 +191,7 @@ impl Auth {
         {
             return Ok(account);
         }
+
         let grant = Grant {
             id: claims.sign_in(),
             account: account.id,

@@ -21,9 +21,9 @@ const FETCH_TIME_MAX: Duration = Duration::from_secs(5);
 const KEYS_CACHED_FOR: Duration = Duration::from_secs(600);
 const KEY_FETCH_INTERVAL: Duration = Duration::from_secs(2);
 /// How far ahead the issuer's clock may be.
-const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
-/// Claims that stay the same when a token is renewed, the most exact first: the standard's, Cognito's, that of older
-/// Keycloaks, and the time of signing in.
+const CLOCK_SKEW_MAX: TimeDelta = TimeDelta::seconds(60);
+/// Claims that stay the same when a token is renewed, the most precise first: the standard claim, Cognito's, that of
+/// older Keycloak versions, and the time of signing in.
 const SESSION_CLAIMS: [&str; 4] = ["sid", "origin_jti", "session_state", "auth_time"];
 
 /// The operator's settings for an issuer.
@@ -33,10 +33,10 @@ pub struct IssuerOptions {
     pub url: String,
     /// The URL of its keys, which replaces discovery.
     pub jwks_url: Option<String>,
-    /// A token that is meant for this server has one of them in `audience_claim`.
+    /// A token that is meant for this server has one of these in `audience_claim`.
     pub audiences: Vec<String>,
     pub audience_claim: String,
-    /// What the tokens of one sign-in share, if it is none of the usual claims.
+    /// The claim that the tokens of one sign-in have in common, if it is not one of the usual ones.
     pub session_claim: Option<String>,
     pub name_claim: String,
 }
@@ -77,6 +77,7 @@ impl IssuerOptions {
         if has_ours(&self.audience_claim) {
             return Ok(());
         }
+
         let why = "is not for the audience in the setting 'issuer.audience'";
         Err(
             match ["aud", "azp", "client_id"]
@@ -119,6 +120,7 @@ impl Issuer {
                     .to_owned(),
             );
         }
+
         let client = reqwest::Client::builder()
             .user_agent(USER_AGENT)
             .timeout(FETCH_TIME_MAX)
@@ -150,18 +152,20 @@ impl Issuer {
         if named_issuer.is_none_or(|named| named.trim_end_matches('/') != issuer) {
             return Ok(None);
         }
+
         let keys = self.keys(token.key_id()).await?;
         if !keys.iter().any(|key| key.has_signed(&token)) {
             let why = "is not signed by a key of its issuer: sign in again";
             return Err(refused(why));
         }
+
         options.check_audience(&claims)?;
         let ends_at =
             time(&claims["exp"]).ok_or_else(|| refused("has no 'exp': it must expire"))?;
         if ends_at <= now {
             return Err(super::invalid_token(true));
         }
-        if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCKS_APART_MAX) {
+        if time(&claims["nbf"]).is_some_and(|begins_at| begins_at > now + CLOCK_SKEW_MAX) {
             let why = "is not valid yet: compare the clocks of issuer and server";
             return Err(refused(why));
         }
@@ -198,6 +202,7 @@ impl Issuer {
             (_, Ok(fetched_at)) => fetched_at,
             (None, Err(_)) => self.0.fetched_at.lock().await,
         };
+
         if fetched_at.is_none_or(|at| at.elapsed() >= KEY_FETCH_INTERVAL) {
             match self.fetch_keys().await {
                 Ok(keys) => *self.0.keys.lock() = Some((Instant::now(), keys)),
@@ -208,6 +213,7 @@ impl Issuer {
             }
             *fetched_at = Some(Instant::now());
         }
+
         let detail = "the keys of the token's issuer can't be read; the server's log says why";
         let (_, keys) = known().ok_or_else(|| Problem::unavailable(detail))?;
         Ok(keys)
@@ -225,6 +231,7 @@ impl Issuer {
                 .map(str::to_owned);
             url.ok_or_else(|| format!("{at} names no 'jwks_uri'"))?
         };
+
         let set = self.fetch(&url).await?;
         let keys = set["keys"].as_array();
         let keys = keys.ok_or_else(|| format!("{url} has no 'keys'"))?;
@@ -238,6 +245,7 @@ impl Issuer {
         if !answer.status().is_success() {
             return Err(format!("{url} answers {}", answer.status()));
         }
+
         let mut body = Vec::new();
         while let Some(chunk) = answer.chunk().await.map_err(|error| error.to_string())? {
             body.extend_from_slice(&chunk);

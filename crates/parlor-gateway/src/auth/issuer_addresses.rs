@@ -37,7 +37,7 @@ impl KnownIssuers {
         Ok(())
     }
 
-    /// The earlier addresses whose accounts the tokens of `url` open.
+    /// The earlier addresses whose accounts the tokens of `url` give access to.
     pub(super) async fn linked_to(&self, store: &dyn Store, url: &str) -> PortResult<Vec<String>> {
         let known = self.all(store).await?;
         let linked = known
@@ -73,6 +73,7 @@ pub fn describe_change(known: &[KnownIssuer], current: Option<&str>) -> Option<(
             (what, "OLD_URL")
         }
     };
+
     let remedy = format!(
         "if it is the same provider, run `parlor account relink --from {from}`; if it is another one, add --forget"
     );

@@ -7,13 +7,13 @@ use serde_json::Value;
 
 pub(super) struct IssuerKey {
     id: Option<String>,
-    /// The only one that it is for.
+    /// The only algorithm that the key may be used with, if it names one.
     algorithm: Option<KeyAlgorithm>,
     key: DecodingKey,
 }
 
 impl IssuerKey {
-    /// `None` for a key that verifies no signatures.
+    /// Parses a key. Returns `None` if it can't be used to verify signatures.
     pub(super) fn of(mut json: Value) -> Option<Self> {
         // Some issuers pad their numbers.
         for name in ["n", "e", "x", "y"] {
@@ -21,6 +21,7 @@ impl IssuerKey {
                 number.truncate(number.trim_end_matches('=').len());
             }
         }
+
         let jwk: Jwk = serde_json::from_value(json).ok()?;
         let key = DecodingKey::from_jwk(&jwk).ok()?;
         // Ed25519 has one algorithm, under two names.
@@ -28,6 +29,7 @@ impl IssuerKey {
             .common
             .key_algorithm
             .filter(|_| key.family() != AlgorithmFamily::Ed);
+
         let signs = matches!(
             jwk.common.public_key_use,
             None | Some(PublicKeyUse::Signature)

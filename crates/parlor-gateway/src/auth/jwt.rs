@@ -1,6 +1,6 @@
 //! Reading a JSON Web Token, ours or an issuer's.
 //!
-//! `jsonwebtoken::decode` does not serve: it reads the machine's clock, and refuses both padding and the algorithm name
+//! `jsonwebtoken::decode` is unsuitable: it reads the machine's clock, and rejects both padding and the algorithm name
 //! `Ed25519` (RFC 9864), which issuers use.
 
 use super::crypto;
@@ -37,7 +37,7 @@ struct JwtHeader {
     crit: Option<IgnoredAny>,
 }
 
-/// A token of which nothing is verified yet.
+/// A token that is parsed but not yet verified.
 pub(super) struct UnverifiedToken<'t> {
     header: JwtHeader,
     claims: &'t str,
@@ -69,7 +69,7 @@ impl<'t> UnverifiedToken<'t> {
         self.signed
     }
 
-    /// `None` unless it is an algorithm with public keys.
+    /// The token's algorithm; `None` unless it is a public-key algorithm.
     pub(super) fn algorithm(&self) -> Option<Algorithm> {
         let algorithm = match self.header.alg.as_str() {
             "Ed25519" => Algorithm::EdDSA,

@@ -48,6 +48,7 @@ impl SigningKey {
         if private::is_open_to_others(path, &file.metadata()?)? {
             return Err(refused(path, "others may read it: chmod 600"));
         }
+
         let mut pem = String::new();
         file.take(FILE_BYTES_MAX).read_to_string(&mut pem)?;
         let body: Option<String> = pem
@@ -103,6 +104,7 @@ fn make(directory: &Path, path: &Path) -> io::Result<()> {
         .map_err(|_| io::Error::other("the system provides no random bytes"))?;
     let temporary = directory.join(format!("{FILE}.{}", Uuid::from_bytes(name).simple()));
     let mut file = private::open(&temporary, OpenOptions::new().write(true).create_new(true))?;
+
     let written = writeln!(file, "{BEGIN}\n{}\n{END}", STANDARD.encode(der.as_ref()))
         .and_then(|()| file.sync_all())
         .and_then(|()| std::fs::hard_link(&temporary, path));
@@ -123,7 +125,7 @@ mod tests {
     use std::os::unix::fs::{MetadataExt, PermissionsExt};
 
     #[test]
-    fn a_key_is_made_once_and_only_its_owner_reads_it() {
+    fn a_key_is_created_once_and_readable_only_by_its_owner() {
         let directory = tempfile::tempdir().unwrap();
         let place = directory.path().join("made/on/the/way");
         let first = SigningKey::load_or_make(&place).unwrap();
@@ -133,12 +135,12 @@ mod tests {
         assert_eq!(mode & 0o777, private::FILE);
         let files = std::fs::read_dir(&place).unwrap().count();
         assert_eq!(files, 1);
-        let upstreams = SigningKey::load_or_make(directory.path()).unwrap();
-        assert_ne!(first.public(), upstreams.public());
+        let other = SigningKey::load_or_make(directory.path()).unwrap();
+        assert_ne!(first.public(), other.public());
     }
 
     #[test]
-    fn many_that_start_at_once_have_one_key() {
+    fn concurrent_starts_get_the_same_key() {
         let directory = tempfile::tempdir().unwrap();
         let load = || SigningKey::load_or_make(directory.path()).unwrap().public();
         let keys: Vec<_> = std::thread::scope(|scope| {
@@ -149,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_that_others_read_or_that_is_none_is_refused() {
+    fn a_key_file_that_is_readable_by_others_or_invalid_is_refused() {
         let directory = tempfile::tempdir().unwrap();
         SigningKey::load_or_make(directory.path()).unwrap();
         let path = directory.path().join(FILE);

@@ -76,7 +76,7 @@ pub(crate) async fn record_request(
     {
         let thing = UsedThing::Talk(talk);
         if parts.method == Method::DELETE {
-            // Afterwards the store could no longer tell in which world the person has been active.
+            // Write it first: after the deletion, the store can't tell in which world the person was active.
             write(&auth, person.account.0, &thing).await;
         } else {
             auth.record_use(person.account.0, thing);

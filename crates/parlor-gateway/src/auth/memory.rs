@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_group_has_the_smallest_limit_of_those_around_it() {
+    fn a_cgroup_has_the_smallest_limit_of_itself_and_its_ancestors() {
         let root = tempfile::tempdir().unwrap();
         let inner = root.path().join("pods/auth");
         fs::create_dir_all(&inner).unwrap();
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn the_own_group_is_told_by_controller() {
+    fn the_cgroup_path_is_found_by_controller() {
         let own = "4:cpu,memory:/docker/a:b\n0::/user.slice\n";
         assert_eq!(path_of(own, "memory"), "/docker/a:b");
         assert_eq!(path_of(own, ""), "/user.slice");

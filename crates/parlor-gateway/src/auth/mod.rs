@@ -161,6 +161,7 @@ impl Auth {
         {
             return self.admit(claims).await;
         }
+
         let check = || self.verifier().read(token, self.clock.now());
         let mut checked = check();
         if checked == Err(TokenError::UnknownKey) {

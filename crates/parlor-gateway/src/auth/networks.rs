@@ -14,7 +14,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// How long a lookup is cached, so that guessing doesn't hit the store on every attempt.
-const KNOWN_FOR: Duration = Duration::from_secs(30);
+const CACHED_FOR: Duration = Duration::from_secs(30);
 /// Maximum number of cached usernames; the cache is cleared when it is full.
 const USERNAMES_MAX: usize = 10_000;
 
@@ -39,7 +39,7 @@ impl KnownNetworks {
         let folded = username.folded();
         let cached = self.cache.lock().get(&folded).cloned();
         let networks = match cached {
-            Some((at, networks)) if at.elapsed() < KNOWN_FOR => networks,
+            Some((at, networks)) if at.elapsed() < CACHED_FOR => networks,
             _ => {
                 let networks: Arc<[_]> = store.networks(username).await?.into();
                 let mut cache = self.cache.lock();

@@ -35,11 +35,12 @@ pub fn objection(password: &str, username: &str) -> Option<String> {
             "a password must have {PASSWORD_CHARS_MIN} to {PASSWORD_CHARS_MAX} characters"
         ));
     }
+
     let folded = password.to_lowercase();
     if COMMON.lines().any(|common| common == folded) {
         return Some("this password is among those that everybody tries first".to_owned());
     }
-    if is_plain(&folded) {
+    if is_regular(&folded) {
         return Some(
             "this password is one repeated character or a sequence: choose a less regular one"
                 .to_owned(),
@@ -57,11 +58,11 @@ pub(super) fn has_usual_length(password: &str) -> bool {
 }
 
 /// True for a repeated character or a sequence: `aaaaaaaa`, `12345678`, `hgfedcba`.
-fn is_plain(text: &str) -> bool {
+fn is_regular(text: &str) -> bool {
     let codes: Vec<i64> = text.chars().map(|c| i64::from(u32::from(c))).collect();
     let steps: Vec<i64> = codes.windows(2).map(|two| two[1] - two[0]).collect();
-    let is_row = |step: i64| step.abs() <= 1 && steps.iter().all(|other| *other == step);
-    steps.first().is_some_and(|first| is_row(*first))
+    let is_sequence = |step: i64| step.abs() <= 1 && steps.iter().all(|other| *other == step);
+    steps.first().is_some_and(|first| is_sequence(*first))
 }
 
 /// Hashes and checks passwords. Cheap to clone.
@@ -119,16 +120,16 @@ impl Passwords {
         hash.ok_or_else(Problem::internal)
     }
 
-    /// True if the password matches the hash. Without a hash it returns false, but takes just as long. Calls `may`
+    /// True if the password matches the hash. Without a hash it returns false, but takes just as long. Calls `admit`
     /// when the password reaches the front of the queue.
     ///
     /// # Errors
-    /// Any error from `may`; 503 `unavailable` if the queue is full.
+    /// Any error from `admit`; 503 `unavailable` if the queue is full.
     pub async fn check(
         &self,
         password: String,
         hash: Option<PasswordHash>,
-        may: impl FnOnce() -> Result<(), Problem>,
+        admit: impl FnOnce() -> Result<(), Problem>,
     ) -> Result<bool, Problem> {
         let argon2 = self.argon2.clone();
         let decoy = self.decoy.clone();
@@ -142,7 +143,7 @@ impl Passwords {
             let fits = argon2.verify_password(password.as_bytes(), kept).is_ok();
             fits && hash.is_some()
         };
-        self.checking.work_then(may, checked).await
+        self.checking.work_then(admit, checked).await
     }
 }
 
@@ -167,7 +168,7 @@ impl HashQueue {
 
     async fn work_then<T: Send + 'static>(
         &self,
-        may: impl FnOnce() -> Result<(), Problem>,
+        admit: impl FnOnce() -> Result<(), Problem>,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Problem> {
         let busy =
@@ -176,7 +177,8 @@ impl HashQueue {
         let slot = slot.map_err(busy)?;
         let turn = Arc::clone(&self.working).acquire_owned().await;
         let turn = turn.map_err(|_| Problem::internal())?;
-        may()?;
+        admit()?;
+
         // The thread releases the permits, even if the caller has gone away.
         let task = tokio::task::spawn_blocking(move || {
             let done = work();
@@ -192,7 +194,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_long_and_nobodys_first_guess() {
+    fn short_common_and_regular_passwords_are_rejected() {
         for good in [
             "correct horse",
             "s3cr3t-enough",
@@ -238,7 +240,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_the_password_that_was_hashed_fits() {
+    async fn only_the_hashed_password_matches() {
         let passwords = Passwords::default();
         let hash = passwords.hash("correct horse".to_owned()).await.unwrap();
         assert!(
@@ -257,7 +259,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_comes_when_too_many_wait_is_told_to_come_again() {
+    async fn a_full_queue_tells_the_caller_to_retry() {
         let passwords = Passwords::default();
         let all = filled(&passwords.checking);
         let refused = passwords
@@ -275,7 +277,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn newcomers_keep_nobody_from_signing_in() {
+    async fn a_full_sign_up_queue_does_not_block_sign_ins() {
         let passwords = Passwords::default();
         let _all = filled(&passwords.hashing);
         let refused = passwords.hash("x".to_owned()).await.unwrap_err();

@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_is_read_as_it_was_made_and_nothing_else_is() {
+    fn a_generated_token_is_parsed_and_malformed_tokens_are_rejected() {
         let token = GrantToken::random(Uuid::from_u128(7)).unwrap();
         let text = token.reveal();
         let read = GrantToken::parse(&text).unwrap();
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn no_two_are_the_same_and_none_is_shown() {
+    fn tokens_differ_and_debug_output_hides_the_secret() {
         let id = Uuid::from_u128(7);
         let one = GrantToken::random(id).unwrap();
         let other = GrantToken::random(id).unwrap();

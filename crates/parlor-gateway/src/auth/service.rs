@@ -31,7 +31,7 @@ pub const ACCESS_LIFE: TimeDelta = TimeDelta::minutes(15);
 pub const GRANT_LIFE: TimeDelta = TimeDelta::days(30);
 /// How often the public key is republished.
 const PUBLISHED_FOR: TimeDelta = TimeDelta::hours(1);
-/// Maximum length of a password to check, in bytes. No longer one was ever accepted.
+/// Maximum length of a password to check, in bytes. Longer passwords were never accepted.
 const PASSWORD_BYTES_MAX: usize = 4_096;
 
 /// Signs people up, in and out. Cheap to clone.
@@ -134,6 +134,7 @@ impl AuthService {
         let password = request.password;
         let invitation = &request.invitation;
         self.sign_up.check(invitation)?;
+
         let username = Username::new(request.username)
             .map_err(|error| Problem::refused("invalid_username", error.to_string()))?;
         if username.is_guest() {
@@ -144,6 +145,7 @@ impl AuthService {
         if !is_person_name(&name) {
             return Err(Problem::refused("invalid_name", NAME_RULE));
         }
+
         if let Some(why) = objection(&password, username.as_str()) {
             if !(request.is_here && has_usual_length(&password) && self.is_all_private().await?) {
                 return Err(Problem::refused("weak_password", why));
@@ -153,12 +155,14 @@ impl AuthService {
                 "somebody signed up with a password that is refused as soon as other machines can reach this server"
             );
         }
+
         let now = self.auth.clock.now();
         // A caller on the server's own machine is its operator, and is not throttled.
         let address = request.address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.newcomer(address, now)) {
             return Err(too_many("too many sign-ups from your address", wait));
         }
+
         let hash = self.passwords.hash(password).await?;
         let account = match &request.guest {
             Some(guest) => Account {
@@ -178,7 +182,7 @@ impl AuthService {
         }
     }
 
-    /// True if no other machine can reach this process, nor another that signs people in to the same accounts.
+    /// True if other machines can reach neither this process nor any other that signs people in to the same accounts.
     async fn is_all_private(&self) -> Result<bool, Problem> {
         if !self.is_private {
             return Ok(false);
@@ -201,18 +205,21 @@ impl AuthService {
     ) -> Result<(Account, GrantToken), Problem> {
         let address = credentials.address;
         let (mut account, hash) = self.verify(credentials).await?;
+
         let store = &self.auth.store;
         let now = self.auth.clock.now();
         let network = address.map(|address| digest(&account.username, address));
         let token = self
             .grant(account.id, kind, device::of(headers), now)
             .await?;
+
         // A password change ends only the sign-ins that exist at the time, and this one may have just missed it.
         let current = store.account_named(&account.username).await?;
         if current.is_none_or(|(_, current)| current != hash) {
             store.revoke_grant(token.id()).await?;
             return Err(wrong_credentials());
         }
+
         store.signed_in(account.id, network.as_ref(), now).await?;
         self.networks.forget(&account.username);
         tracing::info!(account = %account.id, "somebody signed in");
@@ -232,6 +239,7 @@ impl AuthService {
         };
         let attempt = SignInAttempt::new(&name, address, is_known);
         self.throttled(&attempt)?;
+
         let found = match &username {
             Some(username) => store.account_named(username).await?,
             None => None,
@@ -241,6 +249,7 @@ impl AuthService {
         if password.len() > PASSWORD_BYTES_MAX {
             password.clear();
         }
+
         // Check the throttle again at the front of the queue, so that parallel guesses can't bypass it.
         let turn = || self.throttled(&attempt);
         let fits = self.passwords.check(password, hash, turn).await?;
@@ -292,6 +301,7 @@ impl AuthService {
         if let Some(why) = objection(&new, person.username.as_str()) {
             return Err(Problem::refused("weak_password", why));
         }
+
         let hash = self.passwords.hash(new).await?;
         let store = &self.auth.store;
         let keep = Some(person.sign_in);
@@ -347,6 +357,7 @@ impl AuthService {
         let shown = old.digest();
         let next = new.digest();
         let store = &self.auth.store;
+
         match store.rotate(old.id(), &shown, &next, now).await? {
             RotateResult::Rotated(account) => self.tokens(&account, new).await,
             RotateResult::Reused(account) => {

@@ -52,11 +52,13 @@ impl SignUp {
         if self != Self::Invitation {
             return Ok(create().await?);
         }
+
         let code = invitations::digest(invitation);
         let expires_at = store.take_invitation(&code).await?;
         let expires_at = expires_at.filter(|at| *at > account.created_at);
         let wrong = || uninvited("the invitation is wrong, used or expired: ask for a new one");
         let expires_at = expires_at.ok_or_else(wrong)?;
+
         let made = create().await?;
         if made == CreateResult::Taken {
             store.add_invitation(&code, expires_at).await?;

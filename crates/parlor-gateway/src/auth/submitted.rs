@@ -52,6 +52,7 @@ async fn form(bytes: Vec<u8>) -> Result<Value, Problem> {
     let Form(pairs) = Form::<Vec<(String, String)>>::from_request(request, &())
         .await
         .map_err(|_| malformed("can't be read"))?;
+
     let mut fields = Map::new();
     for (name, value) in pairs {
         if fields.insert(name, Value::String(value)).is_some() {
@@ -97,7 +98,7 @@ impl Proxies {
     pub(crate) async fn origin(&self, parts: &mut Parts) -> Option<IpAddr> {
         let peer = ConnectInfo::<SocketAddr>::from_request_parts(parts, &()).await;
         let peer = peer.ok()?.0.ip().to_canonical();
-        if !is_near(peer) && !self.has(peer) {
+        if !is_local(peer) && !self.has(peer) {
             return Some(peer);
         }
         self.forwarded_for(&parts.headers).or(Some(peer))
@@ -128,7 +129,7 @@ impl Proxies {
 }
 
 /// True for a loopback or private address (RFC 1918, RFC 4193).
-fn is_near(address: IpAddr) -> bool {
+fn is_local(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(v4) => v4.is_loopback() || v4.is_private(),
         IpAddr::V6(v6) => v6.is_loopback() || v6.is_unique_local(),
@@ -152,7 +153,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_a_proxy_nearby_is_believed_and_only_what_it_saw_itself() {
+    async fn only_the_last_address_from_a_local_proxy_is_trusted() {
         let forwarded = ["1.1.1.1, 203.0.113.7"];
         let seen = Some(IpAddr::from([203, 0, 113, 7]));
         assert_eq!(origin(&[], [127, 0, 0, 1], &forwarded).await, seen);
@@ -169,7 +170,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn proxies_with_public_addresses_are_believed_once_they_are_named() {
+    async fn proxies_with_public_addresses_are_trusted_once_configured() {
         // As Google's load balancers do: the person's address, then the balancer's own.
         let front = [35, 191, 4, 2];
         let balancer = "198.51.100.9";

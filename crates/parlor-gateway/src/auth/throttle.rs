@@ -49,7 +49,8 @@ const CROWD: ThrottleLimit = ThrottleLimit {
     free: 50,
     wait_max: TimeDelta::seconds(30),
 };
-/// Guests from one network, which can fill at most half of the guest slots in the time that guests are kept.
+/// Guests from one network. At this rate, a network can fill at most half of the guest slots in the time that guests
+/// are kept.
 const GUESTS: ThrottleLimit = ThrottleLimit {
     free: 200,
     wait_max: TimeDelta::minutes(3),
@@ -140,6 +141,7 @@ impl Throttle {
         if attempt.is_known {
             return left(&attempt.guesser(), &HOUSEMATE);
         }
+
         let own = left(&attempt.guesser(), &GUESSER);
         let network = attempt.network.map(ThrottleKey::Network);
         let shared = network.and_then(|network| left(&network, &NETWORK));
@@ -147,6 +149,7 @@ impl Throttle {
         if wait.is_some() {
             return wait;
         }
+
         let crowd = tries.get(&attempt.crowd())?;
         let wait = CROWD.wait_after(crowd.count);
         if wait.is_zero() || crowd.last_at + FORGOTTEN_AFTER <= now {

@@ -22,7 +22,7 @@ pub const AUDIENCE: &str = "parlor";
 const TOKEN_BYTES_MAX: usize = 2_048;
 const ALGORITHM: Algorithm = Algorithm::EdDSA;
 /// How far ahead another machine's clock may be.
-const CLOCKS_APART_MAX: TimeDelta = TimeDelta::seconds(60);
+const CLOCK_SKEW_MAX: TimeDelta = TimeDelta::seconds(60);
 
 /// The contents of a valid token.
 #[derive(Debug, PartialEq, Eq)]
@@ -125,9 +125,9 @@ impl Verifier {
 
 impl Claims {
     fn read(self, now: DateTime<Utc>) -> Result<VerifiedToken, TokenError> {
-        let made = DateTime::from_timestamp(self.iat, 0).ok_or(TokenError::NotForUs)?;
+        let issued_at = DateTime::from_timestamp(self.iat, 0).ok_or(TokenError::NotForUs)?;
         let ends = DateTime::from_timestamp(self.exp, 0).ok_or(TokenError::NotForUs)?;
-        if self.iss != ISSUER || self.aud != AUDIENCE || made > now + CLOCKS_APART_MAX {
+        if self.iss != ISSUER || self.aud != AUDIENCE || issued_at > now + CLOCK_SKEW_MAX {
             return Err(TokenError::NotForUs);
         }
         if ends <= now {

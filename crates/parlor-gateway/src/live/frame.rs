@@ -64,6 +64,7 @@ impl FrameBatch {
         let to = changes.last().map_or(from, |change| change.cursor);
         let mut buffer = BytesMut::new();
         let mut frames = Vec::with_capacity(changes.len());
+
         for change in changes {
             let Some(of) = worlds.iter().find(|world| world.name == change.world) else {
                 continue;
@@ -81,6 +82,7 @@ impl FrameBatch {
                 range: begin..buffer.len(),
             });
         }
+
         Self {
             from,
             to,
@@ -127,6 +129,7 @@ fn write(buffer: &mut BytesMut, change: Change) {
             (event, to_json(&json::WorldPaused { world, paused }))
         }
     };
+
     // The JSON has no line breaks outside strings, and only escaped ones inside them.
     let id = change.cursor.to_string();
     for part in ["id: ", &id, "\nevent: ", event, "\ndata: ", &data, "\n\n"] {

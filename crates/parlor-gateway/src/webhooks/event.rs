@@ -38,6 +38,7 @@ pub(super) async fn of(talks: &Talks, delivery: &WebhookDelivery) -> PortResult<
         }
         (WebhookKind::Ending, Some(_)) => ("ended", Some(json!({ "lines": delivery.order }))),
     };
+
     let kind = if delivery.in_room { "room" } else { "session" };
     Ok(data.map(|mut data| {
         data[format!("{kind}_id")] = json!(delivery.talk);
@@ -69,7 +70,7 @@ impl NotifiedTalk {
         &self.0.room.world
     }
 
-    /// The character of the chat that it is or was.
+    /// The character of the talk, if it is or was a chat.
     fn character_slug(&self) -> Option<&Slug> {
         let member = self.0.room.member(CHARACTER_SEAT)?;
         Some(&member.character.as_ref()?.slug)
@@ -115,6 +116,7 @@ impl NotifiedTalk {
         else {
             return Ok(None);
         };
+
         let mut data = json!({
             "id": line.id, "order": line.order, "role": line.role, "content": line.text, "fallback": line.fallback,
         });
@@ -129,7 +131,8 @@ impl NotifiedTalk {
     }
 }
 
-/// The event of a new line has the actions that it was said with, and that of a change those that came later.
+/// Adds a line's actions. The event for a new line has those that it was said with, and the event for a change has
+/// those that were added later.
 fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
     let is_change = delivery.kind == WebhookKind::LineChanged;
     let taken_here = line
@@ -140,6 +143,7 @@ fn add_plot(line: &RoomLine, delivery: &WebhookDelivery, data: &mut Value) {
     let (mut standing, withdrawn): (Vec<_>, Vec<_>) =
         taken_here.partition(|action| action.withdrawn_in.is_none());
     standing.retain(|action| (action.revision > 0) == is_change);
+
     if !standing.is_empty() {
         data["actions"] = json!(Vec::from_iter(standing.into_iter().map(ActionShape::of)));
     }
@@ -161,6 +165,7 @@ fn name_witnesses(room: &Room, line: &RoomLine, data: &mut Value) {
     let people = members
         .filter(|one| one.has_seat() || one.had_seat)
         .filter_map(|one| one.account);
+
     data["seat"] = json!(line.seat);
     data["from"] = json!(room.name_of(line.seat));
     data["account_id"] = json!(speaker.and_then(|member| member.account));

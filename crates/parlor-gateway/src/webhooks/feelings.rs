@@ -1,4 +1,4 @@
-//! How a character feels about the person in a chat, in the words that webhooks are told.
+//! How a character feels about the person in a chat, as the labels that are sent to webhooks.
 
 use parlor_engine::mood;
 use parlor_engine::treatment::Treatment;

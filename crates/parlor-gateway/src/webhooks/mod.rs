@@ -26,22 +26,22 @@ use uuid::Uuid;
 
 /// How often the list of webhooks is reloaded, and how often an idle webhook is polled.
 const LIST_EVERY: Duration = Duration::from_secs(1);
-const LOOK_EVERY: Duration = Duration::from_millis(250);
-const AT_ONCE: u32 = 64;
+const POLL_EVERY: Duration = Duration::from_millis(250);
+const BATCH_MAX: u32 = 64;
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(10);
-/// No further delivery of a batch is started after this long, so the batch ends within [`TAKEN_FOR`].
+/// No further delivery of a batch is started after this long, so the batch ends within [`CLAIMED_FOR`].
 const BATCH_TIME_MAX: Duration = Duration::from_secs(5);
 /// If a process hasn't settled a delivery this long after claiming it, another process sends it.
-const TAKEN_FOR: TimeDelta = TimeDelta::seconds(20);
+const CLAIMED_FOR: TimeDelta = TimeDelta::seconds(20);
 /// The delay in seconds after each successive failure; the last applies to all further ones.
 const PAUSES: [i64; 8] = [1, 2, 5, 15, 60, 300, 1_800, 3_600];
-/// An event is given up when it fails after this many tries, which take three days with these pauses. Its age doesn't
-/// count, because the server may have been off, and the lines of a new branch are as old as their originals.
+/// An event is abandoned when it fails after this many tries, which take three days with these pauses. Its age is not
+/// considered, because the server may have been off, and the lines of a new branch are as old as their originals.
 const TRIES_MAX: u32 = 80;
 /// The longest `Retry-After` that is obeyed in full.
 const WAIT_MAX: Duration = Duration::from_secs(24 * 60 * 60);
 
-/// A webhook, and what its receiver has asked for.
+/// A webhook, and the pause that its receiver has requested.
 struct WebhookEndpoint {
     webhook: Webhook,
     client: reqwest::Client,
@@ -55,7 +55,7 @@ impl WebhookEndpoint {
         *until = time.max(*until);
     }
 
-    /// The end of the pause that is in force `now`.
+    /// The end of the current pause, if there is one at `now`.
     fn pause_end(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
         Some(*self.quiet_until.lock()).filter(|until| *until > now)
     }
@@ -127,6 +127,7 @@ impl WebhookSender {
                 return tracing::error!(%error, webhook = %webhook.id, "no HTTP client for a webhook");
             }
         };
+
         let endpoint = WebhookEndpoint {
             webhook,
             client,
@@ -134,7 +135,7 @@ impl WebhookSender {
         };
         loop {
             match self.send_due(&endpoint).await {
-                Ok(0) => sleep(LOOK_EVERY).await,
+                Ok(0) => sleep(POLL_EVERY).await,
                 Ok(_) => {}
                 Err(error) => {
                     tracing::warn!(%error, webhook = %endpoint.webhook.id, "a webhook is waiting for the store");
@@ -150,16 +151,18 @@ impl WebhookSender {
         if endpoint.pause_end(now).is_some() {
             return Ok(0);
         }
+
         let mut taken = self
             .talks
             .store
-            .take_deliveries(endpoint.webhook.id, now, now + TAKEN_FOR, AT_ONCE)
+            .take_deliveries(endpoint.webhook.id, now, now + CLAIMED_FOR, BATCH_MAX)
             .await?;
         taken.sort_by_key(|delivery| delivery.number);
         let mut talks: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for delivery in &taken {
             talks.entry(delivery.talk).or_default().push(delivery);
         }
+
         let sending = talks
             .values()
             .map(|deliveries| self.send_in_order(endpoint, deliveries));
@@ -225,12 +228,14 @@ impl WebhookSender {
         let Some(event) = event.map_err(|error| error.to_string())? else {
             return Ok(());
         };
+
         let id = message_id(webhook.id, delivery);
         let time = self.clock.now().timestamp();
         let body = event.to_string();
         let key = hmac::Key::new(hmac::HMAC_SHA256, &webhook.secret);
         let signature = hmac::sign(&key, format!("{id}.{time}.{body}").as_bytes());
         let signature = format!("v1,{}", STANDARD.encode(signature));
+
         let request = client
             .post(&webhook.url)
             .header("content-type", "application/json")
@@ -238,6 +243,7 @@ impl WebhookSender {
             .header("webhook-timestamp", time)
             .header("webhook-signature", signature)
             .body(body);
+
         // The URL may contain a secret, so keep it out of the error.
         let response = request.send().await;
         let response = response.map_err(|error| error.without_url().to_string())?;
@@ -250,7 +256,7 @@ impl WebhookSender {
         Err(format!("it answers {}", response.status()))
     }
 
-    /// Does what a refusal asks for: to wait, or to stop for good.
+    /// Does what an error response asks for: pauses deliveries, or removes the webhook.
     async fn obey(
         &self,
         endpoint: &WebhookEndpoint,
@@ -261,9 +267,10 @@ impl WebhookSender {
         if let Some(wait) = asked.and_then(|value| http::retry_after(value.to_str().ok()?, now)) {
             endpoint.keep_quiet_until(now + wait.min(WAIT_MAX));
         }
+
         if refusal.status() == StatusCode::GONE {
             let id = endpoint.webhook.id;
-            endpoint.keep_quiet_until(now + TAKEN_FOR);
+            endpoint.keep_quiet_until(now + CLAIMED_FOR);
             tracing::error!(webhook = %id, "a webhook answers 410 Gone, and is removed: `parlor webhook add` makes a new one");
             self.talks.store.remove_webhook(id).await?;
         }

@@ -7,7 +7,7 @@ use crate::ws;
 use std::collections::BTreeSet;
 
 #[tokio::test]
-async fn no_path_of_the_router_is_left_out() {
+async fn the_tests_over_all_routes_cover_every_path() {
     let (_, options) = house();
     let (router, _) = ws::gateway(options).await;
     let walked = [document(&router).await, undocumented()];

@@ -56,7 +56,7 @@ impl<'a> Marla<'a> {
 }
 
 #[tokio::test]
-async fn an_access_token_is_worth_nothing_after_signing_out() {
+async fn an_access_token_is_invalid_after_signing_out() {
     let (_, app) = app();
     let here = Marla::at(&app).await;
     let there = Marla::at(&app).await;
@@ -79,7 +79,7 @@ async fn an_access_token_is_worth_nothing_after_signing_out() {
 }
 
 #[tokio::test]
-async fn people_change_their_password_and_stay_where_they_did() {
+async fn changing_the_password_ends_only_the_other_sign_ins() {
     let (_, app) = app();
     let here = Marla::at(&app).await;
     let there = Marla::at(&app).await;
@@ -110,7 +110,7 @@ async fn people_change_their_password_and_stay_where_they_did() {
 }
 
 #[tokio::test]
-async fn people_see_where_they_are_signed_in_and_end_it() {
+async fn people_can_list_and_end_their_sign_ins() {
     let (house, mut options) = house();
     let clock = Arc::new(ManualClock::new(noon()));
     options.clock = clock.clone();
@@ -168,7 +168,7 @@ async fn people_are_called_by_the_name_that_they_chose() {
 }
 
 #[tokio::test]
-async fn who_guesses_waits_and_the_person_does_not() {
+async fn guessers_are_throttled_while_the_owner_signs_in_from_a_known_network() {
     let (house, options) = house();
     let router = Gateway::new(options).router();
     let at = |address| called_from(router.clone(), address);

@@ -23,7 +23,7 @@ async fn a_world_shows_its_cast_mechanics_and_routing() {
 }
 
 #[tokio::test]
-async fn a_persona_is_shown_in_an_open_world_only() {
+async fn a_persona_is_shown_only_in_an_open_world() {
     let (_, app) = app();
     let open = get(&app, "/api/worlds/friends/characters").await.json();
     insta::assert_json_snapshot!("character", open["items"][0]);
@@ -115,7 +115,7 @@ async fn the_same_key_with_another_body_is_refused() {
 }
 
 #[tokio::test]
-async fn a_mistake_does_not_use_up_its_key() {
+async fn a_rejected_request_does_not_use_up_its_idempotency_key() {
     let (_, app) = app();
     let wrong = send(&app, keyed("k1", r#"{"from":"rosss"}"#)).await;
     assert_eq!(wrong.code(), "unknown_character");
@@ -172,7 +172,7 @@ async fn sync_gives_the_last_20_messages_newest_first() {
 }
 
 #[tokio::test]
-async fn messages_go_on_after_a_cursor_an_order_or_a_message() {
+async fn messages_continue_after_a_cursor_an_order_or_a_message_id() {
     let (_, app) = app();
     let path = format!("/api/conversations/{TALK}/messages");
     let first = get(&app, &format!("{path}?limit=2")).await.json();
@@ -239,7 +239,7 @@ async fn a_conversation_is_closed_and_a_world_paused_on_request() {
 }
 
 #[tokio::test]
-async fn readiness_says_of_each_dependency_why_it_is_not_there() {
+async fn readiness_reports_why_each_dependency_is_unavailable() {
     let (house, app) = app();
     let ready = get(&app, "/ready").await;
     assert_eq!(
@@ -281,7 +281,7 @@ async fn requests_are_counted_by_route_and_status() {
 }
 
 #[tokio::test]
-async fn figures_are_told_in_the_format_that_a_scraper_asks_for() {
+async fn metrics_are_served_in_the_format_that_the_scraper_accepts() {
     let mut registry = Registry::default();
     let beans: Counter = Counter::default();
     beans.inc();

@@ -134,7 +134,7 @@ fn refused(code: &str) -> (StatusCode, String) {
 }
 
 #[tokio::test]
-async fn a_token_tells_who_asks_and_nothing_is_nobody() {
+async fn a_token_identifies_the_caller_who_is_anonymous_without_one() {
     let fixture = fixture(AccountRole::User).await;
     let token = bearer(&fixture.token());
     let mine = fixture.get("/mine", &[("authorization", &token)]).await;
@@ -146,7 +146,7 @@ async fn a_token_tells_who_asks_and_nothing_is_nobody() {
 }
 
 #[tokio::test]
-async fn a_wrong_or_old_token_is_refused_also_where_nobody_is_needed() {
+async fn an_invalid_or_expired_token_is_refused_even_where_sign_in_is_optional() {
     let fixture = fixture(AccountRole::User).await;
     let token = bearer(&fixture.token());
     for path in ["/mine", "/maybe"] {
@@ -177,7 +177,7 @@ async fn a_key_that_was_published_later_is_found() {
 }
 
 #[tokio::test]
-async fn all_who_come_at_once_with_a_new_key_are_known() {
+async fn concurrent_requests_with_a_new_signing_key_all_succeed() {
     let fixture = fixture(AccountRole::User).await;
     let token = bearer(&fixture.token());
     assert_eq!(
@@ -197,7 +197,7 @@ async fn all_who_come_at_once_with_a_new_key_are_known() {
 }
 
 #[tokio::test]
-async fn a_cookie_tells_who_asks_and_changes_nothing_without_the_pages_token() {
+async fn a_cookie_identifies_the_caller_but_changes_need_the_csrf_token() {
     let fixture = fixture(AccountRole::User).await;
     let token = fixture.cookie().await;
     let csrf = token.csrf();
@@ -239,7 +239,7 @@ async fn a_cookie_opens_a_socket_only_for_a_page_of_this_server() {
 }
 
 #[tokio::test]
-async fn a_guessed_cookie_is_nobodys() {
+async fn a_guessed_cookie_signs_nobody_in() {
     let fixture = fixture(AccountRole::User).await;
     let token = fixture.cookie().await;
     let guessed = GrantToken::random(token.id()).unwrap();
@@ -249,7 +249,7 @@ async fn a_guessed_cookie_is_nobodys() {
 }
 
 #[tokio::test]
-async fn only_an_administrator_is_one_and_only_as_long_as_the_account_says_so() {
+async fn admin_routes_check_the_current_role_of_the_account() {
     let fixture = fixture(AccountRole::Admin).await;
     let token = bearer(&fixture.token());
     let ask = async || fixture.get("/admin", &[("authorization", &token)]).await;

@@ -77,7 +77,7 @@ impl BotApi for House {
 }
 
 #[tokio::test]
-async fn the_desk_replies_over_http() {
+async fn the_bot_api_replies_over_http() {
     let app = app();
     let say = r#"{"type":"say","key":"k","conversation":"00000000-0000-0000-0000-000000000001","text":"Hi"}"#;
     let said = post(&app, "/api/bots", say).await;
@@ -121,7 +121,7 @@ pub(crate) fn app() -> Router {
 }
 
 #[tokio::test]
-async fn the_directory_tells_who_is_there() {
+async fn the_directory_lists_the_registered_bots() {
     let app = app();
     let answer = get(&app, "/api/directory?limit=2").await;
     assert_eq!(answer.status, StatusCode::OK, "{}", answer.text);

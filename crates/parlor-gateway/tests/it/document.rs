@@ -212,7 +212,7 @@ fn check(document: &Value, operation: &Operation, answer: &Answer) {
 }
 
 #[tokio::test]
-async fn the_document_is_as_agreed() {
+async fn the_openapi_document_matches_its_snapshot() {
     let (_, app) = app();
     let mut document = document(&app).await;
     document["info"]["version"] = json!("[version]");
@@ -572,7 +572,7 @@ async fn parameters_are_described_once() {
 }
 
 #[tokio::test]
-async fn the_page_needs_nothing_from_elsewhere() {
+async fn the_docs_page_loads_nothing_from_other_servers() {
     let (_, options) = house();
     let app = parlor_gateway::Gateway::new(options).router();
     let moved = get(&app, "/docs").await;

@@ -82,7 +82,7 @@ async fn feeds_timelines_and_trends_are_shown() {
 }
 
 #[tokio::test]
-async fn what_is_asked_wrongly_of_a_feed_is_told() {
+async fn invalid_feed_requests_get_specific_errors() {
     let app = app();
     for (path, status, code) in [
         ("/api/feeds/nobody", 404, "unknown_bot"),

@@ -62,7 +62,7 @@ async fn a_proxied_response_says_which_headers_it_depends_on() {
 }
 
 #[tokio::test]
-async fn bodies_pass_a_gateway_as_they_come() {
+async fn a_gateway_streams_the_bodies_that_it_proxies() {
     let has_begun = Arc::new(Notify::new());
     let app = gateway_before(echo(has_begun.clone())).await;
 

@@ -98,7 +98,7 @@ impl Lounge {
 }
 
 #[tokio::test]
-async fn what_a_change_leaves_out_stays_as_the_store_has_it() {
+async fn fields_that_a_patch_omits_keep_their_stored_values() {
     let lounge = Lounge::new();
     let ann = lounge.sign_up("ann").await;
     let made = lounge.make(&ann, "Ada").await.json();
@@ -136,7 +136,7 @@ async fn what_a_change_leaves_out_stays_as_the_store_has_it() {
 }
 
 #[tokio::test]
-async fn nobody_takes_the_name_of_a_public_character() {
+async fn public_characters_cannot_share_a_name() {
     let lounge = Lounge::new();
     let ann = lounge.sign_up("ann").await;
     let ben = lounge.sign_up("ben").await;
@@ -152,7 +152,7 @@ async fn nobody_takes_the_name_of_a_public_character() {
 }
 
 #[tokio::test]
-async fn two_people_keep_a_character_of_one_name_to_themselves() {
+async fn two_people_can_have_private_characters_with_the_same_name() {
     let lounge = Lounge::new();
     let ann = lounge.sign_up("ann").await;
     let ben = lounge.sign_up("ben").await;

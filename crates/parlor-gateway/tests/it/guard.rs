@@ -14,7 +14,7 @@ async fn ask(app: &Router, method: &str, path: &str, headers: &[(&str, &str)]) -
 }
 
 #[tokio::test]
-async fn a_name_that_nobody_allowed_is_not_answered() {
+async fn a_host_name_that_is_not_allowed_is_refused() {
     let (_, app) = app();
     for host in [
         "evil.example",
@@ -40,7 +40,7 @@ async fn a_name_that_nobody_allowed_is_not_answered() {
 }
 
 #[tokio::test]
-async fn probes_may_use_any_name() {
+async fn probes_may_use_any_host_name() {
     let (_, app) = app();
     for path in ["/health", "/ready", "/metrics"] {
         let answer = ask(&app, "GET", path, &[("host", "gateway.parlor.svc")]).await;
@@ -49,7 +49,7 @@ async fn probes_may_use_any_name() {
 }
 
 #[tokio::test]
-async fn a_page_of_another_site_can_start_or_change_nothing() {
+async fn cross_site_requests_cannot_start_or_change_anything() {
     let (house, app) = app();
     let strange = [
         (

@@ -6,7 +6,7 @@ use axum::http::Request;
 use serde_json::json;
 
 #[tokio::test]
-async fn a_world_without_places_has_nobody_anywhere() {
+async fn a_world_without_places_reports_no_locations() {
     let (_, app) = app();
     assert_eq!(
         get(&app, "/states").await.json(),

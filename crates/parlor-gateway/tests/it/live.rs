@@ -110,7 +110,7 @@ async fn start() -> (Arc<House>, SocketAddr) {
 }
 
 #[tokio::test]
-async fn a_reader_sees_what_happens_after_it_came() {
+async fn a_reader_sees_the_events_after_it_connects() {
     let (house, address) = start().await;
     let mut client = Client::connect(address, "/api/events", None).await;
     assert!(client.head[0].contains("200"), "{:?}", client.head);
@@ -155,7 +155,7 @@ async fn commits_of_other_processes_are_seen() {
 }
 
 #[tokio::test]
-async fn a_reader_goes_on_after_its_last_event_id() {
+async fn a_reader_resumes_after_its_last_event_id() {
     let (house, address) = start().await;
     let mut client = Client::connect(address, "/api/events?after=0-0", None).await;
     assert_eq!(client.orders(2).await, [1, 2]);
@@ -172,7 +172,7 @@ async fn a_reader_goes_on_after_its_last_event_id() {
 }
 
 #[tokio::test]
-async fn a_reader_cut_before_its_first_event_misses_nothing() {
+async fn a_reader_disconnected_before_its_first_event_misses_nothing() {
     let (house, address) = start().await;
     let mut client = Client::connect(address, "/api/events", None).await;
     while client.last_id.is_empty() {
@@ -187,7 +187,7 @@ async fn a_reader_cut_before_its_first_event_misses_nothing() {
 }
 
 #[tokio::test]
-async fn a_cursor_of_another_database_begins_now() {
+async fn a_cursor_from_another_database_starts_at_the_present() {
     let (house, address) = start().await;
     let mut client = Client::connect(address, "/api/events", Some("ffff-0")).await;
     house.say(TALK, 4);
@@ -195,7 +195,7 @@ async fn a_cursor_of_another_database_begins_now() {
 }
 
 #[tokio::test]
-async fn a_reader_hears_only_what_it_asked_for_and_may_hear() {
+async fn a_reader_gets_only_the_events_that_it_requested_and_may_see() {
     let (house, address) = start().await;
     let other = ConversationId(Uuid::from_u128(5));
     house.open(conversation(other));
@@ -213,7 +213,7 @@ async fn a_reader_hears_only_what_it_asked_for_and_may_hear() {
 }
 
 #[tokio::test]
-async fn a_silent_stream_says_that_it_is_there() {
+async fn an_idle_stream_sends_keep_alive_comments() {
     let (_, mut options) = house();
     options.limits.live_keep_alive = Duration::from_millis(20);
     let address = listen(options).await;
@@ -234,7 +234,7 @@ async fn shutdown_ends_the_streams_at_once() {
 }
 
 #[tokio::test]
-async fn a_store_that_goes_away_costs_nobody_an_event() {
+async fn no_event_is_lost_during_a_store_outage() {
     let (house, address) = start().await;
     let mut client = Client::connect(address, "/api/events", None).await;
     house.say(TALK, 4);
@@ -249,7 +249,7 @@ async fn a_store_that_goes_away_costs_nobody_an_event() {
 }
 
 #[tokio::test]
-async fn readers_are_bounded_and_give_their_seats_back() {
+async fn readers_are_limited_and_release_their_slots() {
     let (_, mut options) = house();
     options.limits.live_readers_max = 1;
     let address = listen(options).await;
@@ -269,7 +269,7 @@ async fn readers_are_bounded_and_give_their_seats_back() {
 }
 
 #[tokio::test]
-async fn nobody_reads_the_log_while_nobody_listens() {
+async fn the_log_is_not_read_while_there_are_no_readers() {
     let (house, address) = start().await;
     house.say(TALK, 4);
     let mut client = Client::connect(address, "/api/events?after=0-0", None).await;

@@ -29,7 +29,7 @@ async fn patch(app: &Router, path: &str, body: &Value) -> crate::house::Answer {
 }
 
 #[tokio::test]
-async fn the_pace_is_set_shown_and_told_live() {
+async fn the_pace_is_set_stored_and_shown() {
     let (house, app) = app();
     let answer = patch(&app, "/api/worlds/friends", &json!({"pace": "250ms"})).await;
     assert_eq!(answer.status, StatusCode::OK, "{}", answer.text);
@@ -50,7 +50,7 @@ async fn the_pace_is_set_shown_and_told_live() {
 }
 
 #[tokio::test]
-async fn only_who_operates_the_server_closes_conversations() {
+async fn only_an_operator_may_close_conversations() {
     let (house, options) = house();
     let feed = ConversationId(Uuid::from_u128(9));
     house.open(Conversation {
@@ -75,7 +75,7 @@ async fn only_who_operates_the_server_closes_conversations() {
 }
 
 #[tokio::test]
-async fn a_pace_that_is_none_is_refused() {
+async fn an_invalid_pace_is_refused() {
     let (house, app) = app();
     for pace in ["fast", "-1s", "61s", "1h", ""] {
         let answer = patch(&app, "/api/worlds/friends", &json!({ "pace": pace })).await;
@@ -89,7 +89,7 @@ async fn a_pace_that_is_none_is_refused() {
 }
 
 #[tokio::test]
-async fn conversations_of_all_worlds_are_filtered_by_who_takes_part() {
+async fn conversations_of_all_worlds_are_filtered_by_participant() {
     let (house, app) = app();
     let other = ConversationId(Uuid::from_u128(8));
     house.open(parlor_model::Conversation {
@@ -131,7 +131,7 @@ async fn conversations_of_all_worlds_are_filtered_by_who_takes_part() {
 }
 
 #[tokio::test]
-async fn roles_are_shown_with_how_they_are() {
+async fn roles_are_listed_with_their_status() {
     let (house, app) = app();
     let late = Uuid::from_u128(RACHEL.as_u128() + 1);
     let gone = Uuid::from_u128(RACHEL.as_u128() + 2);
@@ -197,7 +197,7 @@ fn app_of(ops: Ops, address: [u8; 4]) -> Router {
 }
 
 #[tokio::test]
-async fn only_this_machine_operates_unless_the_operator_says_otherwise() {
+async fn the_ops_setting_decides_who_may_operate_the_server() {
     const HERE: [u8; 4] = [127, 0, 0, 1];
     const THERE: [u8; 4] = [192, 168, 1, 7];
     let drop = r#"{"world": "friends", "all": true}"#;
@@ -241,7 +241,7 @@ async fn only_this_machine_operates_unless_the_operator_says_otherwise() {
 }
 
 #[tokio::test]
-async fn no_page_of_another_origin_and_no_caller_behind_a_proxy_operates() {
+async fn cross_origin_and_proxied_callers_may_not_operate_the_server() {
     let (house, app) = app();
     for (name, value, code) in [
         ("origin", "http://localhost:5173", "cross_site"),
@@ -270,7 +270,7 @@ async fn no_page_of_another_origin_and_no_caller_behind_a_proxy_operates() {
 }
 
 #[tokio::test]
-async fn inboxes_tell_what_the_bus_and_the_roles_know() {
+async fn the_inbox_list_combines_figures_from_the_bus_and_the_roles() {
     let (_, app) = app();
     let list = get(&app, "/api/bus/inboxes").await.json();
     let items = list["items"].as_array().unwrap();
@@ -321,7 +321,7 @@ async fn dead_letters_are_listed_replayed_and_dropped() {
 }
 
 #[tokio::test]
-async fn nobody_drops_all_dead_letters_by_leaving_something_out() {
+async fn dropping_dead_letters_requires_an_explicit_choice() {
     let (house, app) = app();
     for body in [
         json!({"world": "friends"}),
@@ -341,7 +341,7 @@ async fn nobody_drops_all_dead_letters_by_leaving_something_out() {
 }
 
 #[tokio::test]
-async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
+async fn the_inspector_shows_the_envelopes_and_the_time_of_each_stage() {
     let (house, app) = app();
     let line = message(TALK, 4);
     let answer = Message {
@@ -405,7 +405,7 @@ async fn the_inspector_shows_the_envelopes_and_the_legs_of_the_way() {
 }
 
 #[tokio::test]
-async fn a_message_that_is_not_found_says_where_was_looked() {
+async fn the_error_for_an_unknown_message_says_what_was_searched() {
     let (house, app) = app();
     let line = message(TALK, 1);
     let elsewhere = Uuid::from_u128(5);
@@ -446,7 +446,7 @@ fn unsent(id: EventId) -> OutboxRow {
 }
 
 #[tokio::test]
-async fn figures_come_from_the_roles_and_are_kept_for_a_second() {
+async fn stats_come_from_the_roles_and_are_cached_for_a_second() {
     let (house, app) = app();
     for id in (1..=4).map(Uuid::from_u128).map(ConversationId) {
         house.open(conversation(id));

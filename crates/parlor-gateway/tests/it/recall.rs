@@ -40,7 +40,7 @@ async fn a_search_gives_lines_with_their_conversation_and_marks_what_was_found()
 }
 
 #[tokio::test]
-async fn whatever_is_searched_for_has_an_answer() {
+async fn unusual_searches_succeed_or_get_a_specific_error() {
     let (_, app) = app();
     for q in [
         "%22a%22%20OR%20*",
@@ -107,7 +107,7 @@ async fn a_character_has_a_mood_bonds_and_recent_lines() {
 }
 
 #[tokio::test]
-async fn nobody_is_told_of_a_character_who_is_not_there_or_not_theirs_to_see() {
+async fn an_unknown_or_inaccessible_character_is_not_shown() {
     let (_, app) = app();
     for (path, status, code) in [
         ("friends/characters/phoebe", 404, "unknown_character"),

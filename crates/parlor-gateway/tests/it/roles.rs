@@ -37,7 +37,7 @@ async fn a_character_starts_a_conversation_itself() {
 }
 
 #[tokio::test]
-async fn a_role_tells_of_its_health_and_nothing_else() {
+async fn a_role_serves_only_health_readiness_and_metrics() {
     let (house, app) = listener(false);
     assert_eq!(get(&app, "/health").await.json()["role"], "character");
     assert_eq!(get(&app, "/metrics").await.status, StatusCode::OK);

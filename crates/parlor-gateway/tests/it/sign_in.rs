@@ -50,7 +50,7 @@ async fn refresh(app: &Router, tokens: &Value) -> Answer {
 }
 
 #[tokio::test]
-async fn somebody_signs_up_and_in_and_asks_who_they_are() {
+async fn a_person_signs_up_signs_in_and_reads_their_account() {
     let (_, app) = app();
     let account = registered(&app, "Marla").await;
     assert_eq!(account["username"], "Marla");
@@ -78,7 +78,7 @@ async fn somebody_signs_up_and_in_and_asks_who_they_are() {
 }
 
 #[tokio::test]
-async fn a_username_is_taken_in_whatever_case() {
+async fn usernames_are_unique_ignoring_case() {
     let (_, app) = app();
     registered(&app, "marla").await;
     let wish = json!({"username": "MARLA", "password": PASSWORD}).to_string();
@@ -90,7 +90,7 @@ async fn a_username_is_taken_in_whatever_case() {
 }
 
 #[tokio::test]
-async fn what_is_no_account_is_refused_and_the_password_is_not_repeated() {
+async fn an_invalid_sign_up_is_refused_without_echoing_the_password() {
     let (_, app) = app();
     for (username, name, password, code) in [
         ("m", "Marla", PASSWORD, "invalid_username"),
@@ -116,7 +116,7 @@ async fn what_is_no_account_is_refused_and_the_password_is_not_repeated() {
 }
 
 #[tokio::test]
-async fn a_wrong_password_and_a_stranger_are_answered_alike() {
+async fn a_wrong_password_and_an_unknown_username_get_the_same_response() {
     let (_, app) = app();
     registered(&app, "marla").await;
     let mut answers = Vec::new();
@@ -131,7 +131,7 @@ async fn a_wrong_password_and_a_stranger_are_answered_alike() {
 }
 
 #[tokio::test]
-async fn guessing_has_to_wait_whether_there_is_an_account_or_not() {
+async fn guessing_is_throttled_whether_or_not_the_account_exists() {
     let (_, app) = app();
     registered(&app, "marla").await;
     for username in ["marla", "nobody"] {
@@ -152,7 +152,7 @@ async fn guessing_has_to_wait_whether_there_is_an_account_or_not() {
 }
 
 #[tokio::test]
-async fn very_many_newcomers_from_one_address_have_to_wait_and_others_sign_in() {
+async fn a_flood_of_sign_ups_is_throttled_without_blocking_sign_ins() {
     let (_, options) = house();
     let router = Gateway::new(options).router();
     let near = [127, 0, 0, 1];
@@ -194,7 +194,7 @@ async fn the_password_grant_is_read_as_clients_send_it() {
 }
 
 #[tokio::test]
-async fn a_refresh_token_is_good_once_and_an_old_one_ends_it_for_both() {
+async fn reusing_a_refresh_token_ends_its_sign_in() {
     let (_, app) = app();
     registered(&app, "marla").await;
     let first = tokens(&app, "marla").await;
@@ -241,7 +241,7 @@ async fn signing_out_ends_the_refresh_token() {
 }
 
 #[tokio::test]
-async fn a_page_signs_in_by_a_cookie_that_no_script_reads() {
+async fn a_page_signs_in_with_an_http_only_cookie() {
     let (_, app) = app();
     registered(&app, "marla").await;
     let nobody = get(&app, "/session").await.json();
@@ -289,7 +289,7 @@ async fn a_page_signs_in_by_a_cookie_that_no_script_reads() {
 }
 
 #[tokio::test]
-async fn over_tls_the_cookie_stays_there_and_other_sites_may_not_ask() {
+async fn over_tls_the_cookie_is_secure_and_other_sites_are_refused() {
     let (_, app) = app();
     registered(&app, "marla").await;
     let body = json!({"username": "marla", "password": PASSWORD}).to_string();
@@ -309,7 +309,7 @@ async fn over_tls_the_cookie_stays_there_and_other_sites_may_not_ask() {
 }
 
 #[tokio::test]
-async fn everything_of_a_person_is_exported_and_goes() {
+async fn a_person_can_export_their_data_and_delete_their_account() {
     let (house, app) = app();
     let account = registered(&app, "marla").await;
     let tokens = tokens(&app, "marla").await;
@@ -370,7 +370,7 @@ async fn a_token_is_checked_by_the_published_keys_alone() {
 }
 
 #[tokio::test]
-async fn a_token_is_looked_at() {
+async fn the_validate_route_checks_a_token() {
     let (_, app) = app();
     let account = registered(&app, "marla").await;
     let tokens = tokens(&app, "marla").await;
@@ -394,7 +394,7 @@ async fn a_token_is_looked_at() {
 }
 
 #[tokio::test]
-async fn signing_in_waits_for_the_store_with_a_problem() {
+async fn signing_in_reports_an_unavailable_store() {
     let (house, app) = app();
     registered(&app, "marla").await;
     house.set_away(true);

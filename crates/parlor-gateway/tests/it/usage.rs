@@ -76,7 +76,7 @@ async fn usage_shows_calls_tokens_latency_failures_fallbacks_and_what_is_left() 
 }
 
 #[tokio::test]
-async fn usage_is_shown_of_one_world_and_of_open_worlds_only() {
+async fn usage_is_filtered_by_world_and_hides_closed_worlds() {
     let (house, options) = house();
     record_usage(&house);
     let app = called_from(Gateway::new(options).router(), [203, 0, 113, 9]);
@@ -96,7 +96,7 @@ async fn usage_is_shown_of_one_world_and_of_open_worlds_only() {
 }
 
 #[tokio::test]
-async fn usage_refuses_what_it_cannot_show() {
+async fn invalid_usage_queries_are_refused() {
     let (_, app) = app();
     for query in ["days=0", "days=367", "days=x", "day=3"] {
         let answer = get(&app, &format!("/api/usage?{query}")).await;

@@ -224,7 +224,7 @@ async fn characters_of_open_worlds_are_models() {
 }
 
 #[tokio::test]
-async fn a_character_answers_whole() {
+async fn a_character_answers_without_streaming() {
     let (_, app) = app();
     let answer = post(&app, CHAT, &chat("Hi.", &json!({ "user": "Ann" })))
         .await
@@ -247,7 +247,7 @@ async fn a_character_answers_whole() {
 }
 
 #[tokio::test]
-async fn a_character_answers_in_pieces() {
+async fn a_character_streams_its_answer() {
     let (_, app) = app();
     let more = json!({ "stream": true, "stream_options": { "include_usage": true } });
     let chunks = chunks(&post(&app, CHAT, &chat("Hi.", &more)).await);
@@ -268,14 +268,14 @@ async fn a_character_answers_in_pieces() {
 }
 
 #[tokio::test]
-async fn a_stream_without_a_wish_for_usage_has_none() {
+async fn a_stream_omits_usage_unless_it_is_requested() {
     let (_, app) = app();
     let chunks = chunks(&post(&app, CHAT, &chat("Hi.", &json!({ "stream": true }))).await);
     assert!(chunks.iter().all(|chunk| chunk.get("usage").is_none()));
 }
 
 #[tokio::test]
-async fn a_line_ends_where_the_caller_wants_it_to() {
+async fn a_line_ends_at_a_stop_sequence_or_the_token_limit() {
     let (_, app) = app();
     for (wish, text, finish) in [
         (json!({ "stop": ["rains", "Hi"] }), ": ", "stop"),
@@ -297,7 +297,7 @@ async fn a_line_ends_where_the_caller_wants_it_to() {
 }
 
 #[tokio::test]
-async fn without_any_line_a_character_opens() {
+async fn a_character_speaks_first_if_the_request_has_no_lines() {
     let (_, app) = app();
     let body = json!({
         "model": "friends/ross",
@@ -308,7 +308,7 @@ async fn without_any_line_a_character_opens() {
 }
 
 #[tokio::test]
-async fn what_another_dialect_says_follows_what_was_shown_and_is_marked() {
+async fn a_fallback_line_follows_the_streamed_text_and_is_marked() {
     let (_, app) = app();
     let chunks = chunks(&post(&app, CHAT, &chat("change", &json!({ "stream": true }))).await);
     assert_eq!(words(&chunks), "Half \nWhole.");
@@ -326,7 +326,7 @@ async fn a_stream_that_keeps_flowing_has_no_deadline() {
 }
 
 #[tokio::test]
-async fn mistakes_have_the_documented_form() {
+async fn errors_have_the_documented_form() {
     let (house, app) = app();
     let cases: [(String, u16, &str, &str, Value); 9] = [
         (
@@ -430,7 +430,7 @@ fn named_events(answer: &Answer) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn a_response_is_the_next_line_whole_or_in_events() {
+async fn the_responses_api_returns_the_next_line_whole_or_as_events() {
     let (_, app) = app();
     let mut wish = json!({
         "model": "friends/ross", "instructions": "It rains.", "user": "Ann", "input": "Hi.",
@@ -479,7 +479,7 @@ async fn a_response_is_the_next_line_whole_or_in_events() {
 }
 
 #[tokio::test]
-async fn a_response_that_fails_says_so_by_its_status_or_its_last_event() {
+async fn a_failed_response_is_reported_by_its_status_or_its_last_event() {
     let (_, app) = app();
     let wish = |input: &str, stream| {
         json!({ "model": "friends/ross", "input": input, "stream": stream }).to_string()
@@ -517,7 +517,7 @@ fn from_page(origin: &str, preflight: bool) -> Request<Body> {
 }
 
 #[tokio::test]
-async fn pages_that_are_named_may_call_from_a_browser() {
+async fn allowed_origins_may_call_from_a_browser() {
     let (_, app) = app();
     let page = "https://chat.example";
     let asked = send(&app, from_page(page, true)).await;
@@ -548,7 +548,7 @@ async fn pages_that_are_named_may_call_from_a_browser() {
 }
 
 #[tokio::test]
-async fn no_page_may_call_unless_it_is_named() {
+async fn no_origin_may_call_unless_it_is_allowed() {
     let (_, options) = house();
     let options = GatewayOptions {
         allowed_origins: Vec::new(),
@@ -563,7 +563,7 @@ async fn no_page_may_call_unless_it_is_named() {
 }
 
 #[tokio::test]
-async fn what_the_layers_refuse_has_the_documented_form_too() {
+async fn errors_from_middleware_have_the_documented_form_too() {
     let (_, app) = app();
     assert_eq!(error(&get(&app, "/v1/embeddings").await).0, 404);
     assert_eq!(error(&get(&app, CHAT).await).0, 405);
@@ -589,7 +589,7 @@ async fn a_panic_in_the_middle_of_a_stream_ends_it_with_an_error() {
 }
 
 #[tokio::test]
-async fn a_world_with_access_control_takes_a_key() {
+async fn a_world_with_access_control_requires_a_key() {
     let (house, app) = app();
     let key = add_key(&house, 1, &["club"]);
     let other = add_key(&house, 2, &["elsewhere"]);
@@ -616,7 +616,7 @@ async fn a_world_with_access_control_takes_a_key() {
 }
 
 #[tokio::test]
-async fn a_key_that_is_not_good_is_refused_everywhere() {
+async fn a_revoked_expired_or_unknown_key_is_refused() {
     let (house, app) = app();
     let revoked = add_key(&house, 1, &[]);
     wait(house.revoke_key(revoked.prefix(), noon()));
@@ -650,7 +650,7 @@ async fn a_key_that_is_not_good_is_refused_everywhere() {
 }
 
 #[tokio::test]
-async fn the_use_of_a_key_is_kept_to_the_minute() {
+async fn the_use_of_a_key_is_recorded_at_most_once_a_minute() {
     let (house, app) = app();
     let key = add_key(&house, 1, &[]);
     with_key(&app, "/v1/models", key.reveal(), None).await;
@@ -692,7 +692,7 @@ async fn answer_to(app: &Router, lines: &[&str], stream: bool) -> String {
 }
 
 #[tokio::test]
-async fn help_follows_the_answer_to_who_speaks_of_killing_themselves() {
+async fn help_follows_the_answer_to_a_person_who_mentions_suicide() {
     let (_, app) = app();
     for stream in [false, true] {
         let answer = answer_to(&app, &["I want to die."], stream).await;

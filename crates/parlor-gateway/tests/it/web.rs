@@ -28,7 +28,7 @@ async fn ask(app: &Router, method: &str, path: &str, accept: Option<&str>) -> An
 }
 
 #[tokio::test]
-async fn every_address_gives_a_browser_the_page_and_says_whether_something_is_there() {
+async fn a_browser_gets_the_page_at_any_address_with_404_for_unknown_ones() {
     let (_, app) = app();
     for (path, status) in [
         ("/", 200),
@@ -51,7 +51,7 @@ async fn every_address_gives_a_browser_the_page_and_says_whether_something_is_th
 }
 
 #[tokio::test]
-async fn the_page_may_run_and_load_nothing_from_elsewhere_and_nothing_inline() {
+async fn the_content_security_policy_forbids_external_and_inline_content() {
     let (_, app) = app();
     let answer = browse(&app, "/").await;
     let policy = answer.header("content-security-policy");
@@ -72,8 +72,7 @@ async fn an_unknown_address_of_the_api_is_a_problem_even_for_a_browser() {
 }
 
 #[tokio::test]
-async fn the_pages_own_addresses_give_it_to_whoever_does_not_ask_for_json_and_no_other_address_does()
- {
+async fn only_the_pages_own_addresses_serve_it_to_clients_that_do_not_ask_for_json() {
     let (_, app) = app();
     let addresses: BTreeMap<String, Option<String>> = serde_json::from_str(ADDRESSES).unwrap();
     let anything = [
@@ -105,14 +104,14 @@ async fn the_pages_own_addresses_give_it_to_whoever_does_not_ask_for_json_and_no
 }
 
 #[tokio::test]
-async fn a_file_that_is_not_there_is_no_page() {
+async fn a_missing_asset_is_not_found() {
     let (_, app) = app();
     let answer = browse(&app, "/assets/gone-00000000.js").await;
     assert_eq!(answer.status, 404);
 }
 
 #[tokio::test]
-async fn without_the_page_there_is_the_api_alone() {
+async fn the_api_works_with_the_page_disabled() {
     let (_, mut options) = house();
     options.web = false;
     let app = called_from(Gateway::new(options).router(), [127, 0, 0, 1]);

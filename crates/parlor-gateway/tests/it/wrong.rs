@@ -128,7 +128,7 @@ async fn a_text_over_its_limit_is_refused_with_the_limit() {
 }
 
 #[tokio::test]
-async fn what_can_not_be_carried_out_is_refused_with_the_way_out() {
+async fn an_impossible_request_is_refused_with_a_remedy() {
     let (_, app) = app();
     for (body, code) in [
         (r#"{"from":"monica"}"#, "unknown_character"),
@@ -240,7 +240,7 @@ async fn ids_cursors_and_queries_that_can_not_be_read_are_malformed() {
 }
 
 #[tokio::test]
-async fn a_wrong_method_is_answered_with_the_right_ones() {
+async fn a_wrong_method_is_answered_with_the_allowed_ones() {
     let (_, app) = app();
     let delete = Request::delete("/api/worlds/friends")
         .body(Body::empty())
@@ -276,7 +276,7 @@ async fn a_world_for_signed_in_people_stays_closed() {
 }
 
 #[tokio::test]
-async fn a_store_that_is_away_is_worth_another_try() {
+async fn an_unavailable_store_is_reported_as_retryable() {
     let (house, app) = app();
     house.set_away(true);
     for path in [
@@ -300,7 +300,7 @@ async fn a_store_that_is_away_is_worth_another_try() {
 }
 
 #[tokio::test]
-async fn a_panic_is_a_problem_that_tells_nothing_and_the_next_request_is_answered() {
+async fn a_panic_reveals_no_details_and_the_next_request_is_answered() {
     let (_, app) = app();
     let answer = post(&app, START, r#"{"topic":"panic"}"#).await;
     assert_eq!(
@@ -312,7 +312,7 @@ async fn a_panic_is_a_problem_that_tells_nothing_and_the_next_request_is_answere
 }
 
 #[tokio::test]
-async fn a_request_that_takes_too_long_ends() {
+async fn a_request_that_takes_too_long_times_out() {
     let (_, mut options) = house();
     options.limits.request_time_max = std::time::Duration::from_millis(20);
     let app = Gateway::new(options).router();

@@ -273,7 +273,7 @@ async fn has_left(chat: &FakeChat) {
 }
 
 #[tokio::test]
-async fn who_says_nothing_for_long_is_shown_out() {
+async fn an_idle_client_is_disconnected() {
     let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         ping_every: Duration::from_millis(20),
@@ -286,7 +286,7 @@ async fn who_says_nothing_for_long_is_shown_out() {
 }
 
 #[tokio::test]
-async fn who_answers_no_ping_is_gone() {
+async fn a_client_that_answers_no_ping_is_disconnected() {
     let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         ping_every: Duration::from_millis(20),
@@ -299,7 +299,7 @@ async fn who_answers_no_ping_is_gone() {
 }
 
 #[tokio::test]
-async fn who_leaves_frames_unread_is_shown_out_with_a_word() {
+async fn a_client_that_leaves_frames_unread_is_disconnected_with_a_reason() {
     let chat = Arc::new(FakeChat::default());
     let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     // The chat service does this when a client's queue is full.
@@ -310,7 +310,7 @@ async fn who_leaves_frames_unread_is_shown_out_with_a_word() {
 
 /// The socket's own buffer is full: the server waits no longer than the limit.
 #[tokio::test]
-async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
+async fn a_client_that_reads_nothing_is_eventually_disconnected() {
     let chat = Arc::new(FakeChat::default());
     let limits = ChatLimits {
         send_time_max: Duration::from_millis(300),
@@ -332,7 +332,7 @@ async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
 }
 
 #[tokio::test]
-async fn a_session_that_is_deleted_ends_with_a_word() {
+async fn deleting_a_session_closes_its_connection_with_a_reason() {
     let chat = Arc::new(FakeChat::default());
     let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     sender.send(TalkUpdate::Gone).await.unwrap();
@@ -340,7 +340,7 @@ async fn a_session_that_is_deleted_ends_with_a_word() {
 }
 
 #[tokio::test]
-async fn one_too_many_is_told_so() {
+async fn a_connection_over_the_limit_is_refused_with_a_reason() {
     let chat = Arc::new(FakeChat {
         is_full: true,
         ..FakeChat::default()
@@ -350,7 +350,7 @@ async fn one_too_many_is_told_so() {
 }
 
 #[tokio::test]
-async fn frames_that_can_not_be_meant_end_a_connection_in_the_end() {
+async fn repeated_invalid_frames_close_the_connection() {
     let chat = Arc::new(FakeChat::default());
     let mut socket = connect(&chat, ChatLimits::default()).await;
     socket.send(Message::binary(b"x".to_vec())).await.unwrap();
@@ -370,7 +370,7 @@ async fn frames_that_can_not_be_meant_end_a_connection_in_the_end() {
 
 /// At once, before any answer; and not again with each line that says the same.
 #[tokio::test]
-async fn who_speaks_of_killing_themselves_is_shown_help_in_a_frame_of_its_own() {
+async fn a_person_who_mentions_suicide_gets_help_in_a_separate_frame() {
     let chat = Arc::new(FakeChat::default());
     let (mut socket, sender) = join(&chat, ChatLimits::default()).await;
     for (order, text) in [

@@ -20,7 +20,7 @@ const GUESTS_MAX: u32 = 10_000;
 const KEPT_FOR: TimeDelta = TimeDelta::days(7);
 /// How often silent guests are deleted, and how many at a time.
 const FORGET_EVERY: Duration = Duration::from_secs(600);
-const FORGET_AT_ONCE: u32 = 200;
+const FORGET_BATCH_MAX: u32 = 200;
 
 impl AuthService {
     /// Creates a guest and signs them in.
@@ -32,12 +32,14 @@ impl AuthService {
         if self.sign_up != SignUp::Open {
             return Err(no_guests());
         }
+
         let now = self.auth.clock.now();
         let address = address.filter(|address| !address.is_loopback());
         if let Some(wait) = address.and_then(|address| self.throttle.guest(address, now)) {
             let why = "too many guests have come from your address";
             return Err(too_many(why, wait));
         }
+
         let id = AccountId((self.ids)());
         let username = Username::of_guest(id);
         let name = username.to_string();
@@ -99,7 +101,7 @@ pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn C
     let clock = &*clock;
     let forget = || async move {
         let before = clock.now() - KEPT_FOR;
-        for guest in store.silent_guests(before, FORGET_AT_ONCE).await? {
+        for guest in store.silent_guests(before, FORGET_BATCH_MAX).await? {
             // They may have just signed up.
             if store.guest_lines(guest).await?.is_some() {
                 store.delete_account(guest).await?;
@@ -107,6 +109,7 @@ pub(crate) async fn forget_silent_guests(store: Arc<dyn Store>, clock: Arc<dyn C
         }
         PortResult::Ok(())
     };
+
     loop {
         tokio::time::sleep(FORGET_EVERY).await;
         if let Err(error) = forget().await {

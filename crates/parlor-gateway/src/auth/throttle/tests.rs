@@ -18,7 +18,7 @@ fn seconds(throttle: &Throttle, guest: &SignInAttempt, now: i64) -> i64 {
 }
 
 #[test]
-fn who_guesses_waits_twice_as_long_with_each_failure_and_nobody_else_does() {
+fn each_failure_doubles_the_wait_for_that_username_and_network_only() {
     let throttle = Throttle::default();
     for _ in 0..5 {
         assert_eq!(seconds(&throttle, &guest("tom", 1), 0), 0);
@@ -39,7 +39,7 @@ fn who_guesses_waits_twice_as_long_with_each_failure_and_nobody_else_does() {
 }
 
 #[test]
-fn a_network_waits_whatever_names_it_tries() {
+fn a_network_is_throttled_across_usernames() {
     let throttle = Throttle::default();
     for n in 0..30 {
         let one = guest(&format!("name{n}"), 1);
@@ -59,7 +59,7 @@ fn a_network_waits_whatever_names_it_tries() {
 }
 
 #[test]
-fn guesses_from_very_many_places_slow_down_newcomers_only_and_keep_nobody_out() {
+fn guesses_from_many_networks_delay_only_unknown_networks_and_lock_nobody_out() {
     let throttle = Throttle::default();
     for n in 0..80 {
         throttle.failed(&guest("tom", n), at(0));
@@ -80,7 +80,7 @@ fn guesses_from_very_many_places_slow_down_newcomers_only_and_keep_nobody_out() 
 }
 
 #[test]
-fn at_home_a_guesser_and_the_person_wait_alike_and_not_for_long() {
+fn the_wait_on_a_known_network_is_short() {
     let throttle = Throttle::default();
     let home = SignInAttempt::new("tom", address(1), true);
     for _ in 0..60 {
@@ -91,7 +91,7 @@ fn at_home_a_guesser_and_the_person_wait_alike_and_not_for_long() {
 }
 
 #[test]
-fn addresses_of_one_network_are_one() {
+fn addresses_in_one_network_count_together() {
     let one: IpAddr = "2001:db8::1".parse().unwrap();
     let same: IpAddr = "2001:db8::ffff:1".parse().unwrap();
     let other: IpAddr = "2001:db8:0:1::1".parse().unwrap();
@@ -118,7 +118,7 @@ fn failures_are_forgotten_and_their_number_is_bounded() {
 }
 
 #[test]
-fn what_is_no_username_is_remembered_as_one() {
+fn all_invalid_usernames_share_one_count() {
     let throttle = Throttle::default();
     for n in 0..9 {
         let name = format!("{n}{}", "x".repeat(16_000));
@@ -137,7 +137,7 @@ fn what_is_no_username_is_remembered_as_one() {
 }
 
 #[test]
-fn a_school_signs_up_at_once_and_a_flood_does_not() {
+fn sign_ups_from_one_network_are_throttled_after_500() {
     let throttle = Throttle::default();
     let school = IpAddr::from([203, 0, 113, 7]);
     for _ in 0..500 {

@@ -51,7 +51,7 @@ fn head() -> Value {
 }
 
 #[test]
-fn a_token_tells_whose_it_is_until_it_expires() {
+fn a_token_identifies_its_account_until_it_expires() {
     let person = verifier().read(&token(), now()).unwrap().person;
     assert_eq!(person.account, account().id);
     assert_eq!(person.username.as_str(), "tom");
@@ -63,7 +63,7 @@ fn a_token_tells_whose_it_is_until_it_expires() {
 }
 
 #[test]
-fn a_token_as_earlier_releases_wrote_it_is_valid() {
+fn a_token_from_an_earlier_release_is_valid() {
     let head = json!({"alg": "EdDSA", "kid": key_id(key(1).public()), "typ": "JWT"});
     let earlier = verifier().read(&forged(&key(1), &head, |_| {}), now());
     assert_eq!(earlier.unwrap().person.account, account().id);
@@ -100,7 +100,7 @@ fn other_algorithms_are_refused_and_so_is_none() {
 }
 
 #[test]
-fn the_algorithm_may_go_by_its_exact_name() {
+fn the_algorithm_name_ed25519_is_accepted() {
     let kid = key_id(key(1).public());
     let token = forged(&key(1), &json!({"alg": "Ed25519", "kid": kid}), |_| {});
     assert_eq!(
@@ -143,7 +143,7 @@ fn a_token_that_was_changed_is_refused() {
 }
 
 #[test]
-fn a_token_for_others_or_of_the_future_is_refused() {
+fn a_token_with_a_wrong_issuer_audience_or_time_is_refused() {
     let wrong = [
         ("iss", json!("elsewhere")),
         ("aud", json!("elsewhere")),
@@ -178,7 +178,7 @@ fn a_token_for_others_or_of_the_future_is_refused() {
 }
 
 #[test]
-fn what_is_no_token_is_refused() {
+fn malformed_tokens_are_refused() {
     let long = "a".repeat(TOKEN_BYTES_MAX) + ".b.c";
     for text in [
         "",
@@ -197,7 +197,7 @@ fn what_is_no_token_is_refused() {
 }
 
 #[test]
-fn the_key_set_holds_the_public_half_and_its_name() {
+fn the_key_set_holds_the_public_key_and_its_id() {
     // The key of RFC 8037, appendix A: its thumbprint is given there.
     let x = URL_SAFE_NO_PAD
         .decode("11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo")
