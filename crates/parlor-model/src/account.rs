@@ -62,7 +62,7 @@ impl Username {
     }
 }
 
-/// True for a guest's username. Lets other people's lines skip a store lookup.
+/// True for a guest's username. The check needs no store lookup, which keeps it cheap for everybody else's lines.
 pub fn is_guest(username: &str) -> bool {
     username
         .split_at_checked(GUEST_PREFIX.len())
@@ -131,6 +131,7 @@ impl Account {
         // Many spaces could push the end of a name out of sight.
         seen.dedup_by(|next, last| next.is_whitespace() && last.is_whitespace());
         let name = String::from_iter(seen).trim().to_owned();
+
         let username = self.username.folded();
         let reveals_username = username.contains('@') && name.to_lowercase().contains(&username);
         let is_chosen = name != self.username.as_str() && !reveals_username && !is_address(&name);
@@ -162,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn usernames_are_plain_and_the_same_in_any_case() {
+    fn valid_usernames_are_accepted_and_compared_ignoring_case() {
         for good in ["tom", "Tom.Riddle", "9lives", "a@b.example", "x_y-z+1"] {
             assert_eq!(Username::new(good).unwrap().as_str(), good);
         }
@@ -173,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_username_is_refused_and_not_repeated() {
+    fn an_invalid_username_is_refused_without_echoing_it() {
         let long = "x".repeat(USERNAME_CHARS_MAX + 1);
         for bad in [
             "", "ab", "-abc", "a b c", "tomé", "tom\n", "tom\0", "../x", &long,
@@ -202,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_person_is_called_by_the_name_they_chose_and_never_by_what_they_sign_in_with() {
+    fn a_person_is_called_by_their_chosen_name_and_never_by_their_username() {
         let called = |username: &str, name: &str| {
             let account = Account {
                 id: AccountId(uuid::Uuid::nil()),

@@ -5,7 +5,7 @@ use chrono::{DateTime, TimeDelta, Utc};
 
 /// What a line adds to the size of a branch besides its text, in bytes.
 pub const BRANCH_BYTES_PER_LINE: u32 = 200;
-/// How many of the talks that a branch descends from it remembers; the nearest are kept.
+/// How many ancestors a branch remembers; the nearest are kept.
 const ANCESTORS_MAX: usize = 32;
 
 /// Where a talk comes from.
@@ -13,7 +13,7 @@ const ANCESTORS_MAX: usize = 32;
 pub struct TalkLineage {
     pub id: ConversationId,
     pub created_at: DateTime<Utc>,
-    /// The talks that it descends from, nearest first. Empty for a talk that is no branch, and for a branch that was
+    /// The talks that it descends from, nearest first. Empty for a talk that is not a branch, and for a branch that was
     /// stored without them.
     pub branched_from: Vec<ConversationId>,
 }
@@ -31,8 +31,8 @@ impl TalkLineage {
         }
     }
 
-    /// True if `other`, which also holds the line that was said at `said_at`, has it from this talk. What is taken
-    /// back goes this way only: never to the talk that a branch was made from, nor to another branch of that talk.
+    /// True if `other`, which also holds the line that was said at `said_at`, copied it from this talk. Taking a line
+    /// back propagates only in this direction: never to the talk that a branch was made from, nor to a sibling branch.
     pub fn is_source_of(&self, other: &Self, said_at: DateTime<Utc>) -> bool {
         let was_said_here = self.created_at <= said_at;
         other.branched_from.contains(&self.id)
@@ -54,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_followed_into_descendants_and_nowhere_else() {
+    fn a_talk_is_the_source_of_a_line_only_for_its_descendants() {
         let said_at = at(10);
         let original = TalkLineage {
             id: id(0),

@@ -1,7 +1,8 @@
 //! The care that a person gets after a painful line, for a stretch of their lines.
 //!
 //! It is decided once, when a line is said or changed, and stored as a mark on the line and on its answers. Answers,
-//! titles, gossip and memory go by the mark, so care depends neither on who listens nor on the words still being there.
+//! titles, gossip and memory rely on the mark, so care depends neither on who is listening nor on whether the words are
+//! still there.
 
 use crate::MessageId;
 use crate::crisis::{CrisisHelp, GENTLE_LINES, Pain, SentencePain};
@@ -12,30 +13,32 @@ use serde::{Deserialize, Serialize};
 /// A stretch ends this long after its latest line.
 const STRETCH_PAUSE: TimeDelta = TimeDelta::hours(12);
 
-/// What a stretch began with, the gravest last.
+/// What started a stretch, ordered from least to most serious.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum CareLevel {
     /// A death, an illness, abuse or despair.
     Pain,
-    /// A danger, in words that an adventure may have, too.
+    /// A danger, in words that could also be part of an adventure story.
     DoubtfulCrisis,
     Crisis,
 }
 
-/// Marks a line of a stretch. It is no title and no gossip; in a crisis it is not recalled or summed up either.
+/// Marks a line of a stretch. A marked line never becomes a title or gossip; in a crisis it is not recalled or
+/// summarized either.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineCare {
     pub level: CareLevel,
     /// The tag of the language that the person spoke.
     pub language: CompactString,
-    /// In how many of the person's lines it was told, of which this is the last. 0 for a line that only follows.
-    /// On a character's answer, a number above 0 means that a model has noticed a danger in the line before it.
+    /// Over how many of the person's lines the statement was spread, ending with this one. 0 for a line that merely
+    /// follows it. On a character's answer, a number above 0 means that a model has noticed a danger in the preceding
+    /// line.
     pub parts: usize,
 }
 
 impl LineCare {
-    /// The mark that a text earns by itself.
+    /// The mark for a text on its own, without regard to earlier lines.
     pub fn of_text(phrases: &CrisisHelp, text: &str) -> Option<Self> {
         Self::of(&phrases.pain_of_sentence(text, &[])?)
     }
@@ -67,7 +70,7 @@ impl LineCare {
         self.level > CareLevel::Pain
     }
 
-    /// The mark of what answers or follows this line.
+    /// The mark for a line that answers or follows this one.
     #[must_use]
     pub fn followed(&self) -> Self {
         Self {
@@ -76,7 +79,7 @@ impl LineCare {
         }
     }
 
-    /// One mark that protects as much as both.
+    /// Combines two marks into one that gives the protection of both.
     pub fn graver(one: Option<Self>, other: Option<Self>) -> Option<Self> {
         let level = one.iter().chain(&other).map(|care| care.level).max()?;
         let telling = one
@@ -107,12 +110,12 @@ impl CareVerdict {
     }
 }
 
-/// The stretch that a person is in, whichever talk they go to. It holds none of their words.
+/// The stretch that a person is in, which applies in all their talks. It holds none of their words.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CareStretch {
     /// The mark of its latest line.
     pub care: LineCare,
-    /// That line. If it is sent again, it counts once.
+    /// The id of its latest line, so that a line that is sent again counts only once.
     pub line: MessageId,
     /// How many more of their lines belong to it.
     pub lines_left: usize,
@@ -130,12 +133,13 @@ impl CareStretch {
         }
     }
 
-    /// False once its lines are used up, or its time is over.
+    /// False once its lines are used up, or it has expired.
     pub fn is_running(&self, now: DateTime<Utc>) -> bool {
         self.lines_left > 0 && now < self.until
     }
 
-    /// The stretch after one more line, in which `found` was found. `None` if that line belongs to none.
+    /// The stretch after one more line, in which the pain `found` was detected. `None` if that line is not part of a
+    /// stretch.
     pub fn after(
         before: Option<&Self>,
         line: MessageId,
@@ -144,7 +148,7 @@ impl CareStretch {
     ) -> Option<Self> {
         let before = before.filter(|stretch| stretch.is_running(now));
         let own = found.and_then(LineCare::of);
-        // Whoever is in danger has not left the subject while they so much as hint at it.
+        // For a person in a crisis, even a hint means that they are still on the subject.
         let goes_on = |stretch: &Self| found.is_some() && stretch.care.level == CareLevel::Crisis;
         let lines_left = match before {
             Some(stretch) if own.is_none() && !goes_on(stretch) => {

@@ -37,6 +37,7 @@ impl CheckIn {
         let day_of = |time: &DateTime<Utc>| time.with_timezone(&zone).date_naive();
         let per_week = self.per_week.clamp(1, PER_WEEK_MAX);
         let apart = i64::from(PER_WEEK_MAX / per_week);
+
         let mut day = day_of(&now);
         loop {
             let ago = || self.sent.iter().map(|sent| (day - day_of(sent)).num_days());
@@ -77,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn any_seven_days_have_as_many_as_are_allowed() {
+    fn any_seven_days_have_the_allowed_number_of_check_ins() {
         for per_week in 1..=PER_WEEK_MAX {
             let mut allowed = check_in("19:00", per_week);
             let mut now: DateTime<Utc> = "2027-01-04T12:00:00Z".parse().unwrap();
@@ -94,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn the_time_is_the_persons_also_where_clocks_change() {
+    fn check_ins_follow_local_time_across_daylight_saving_changes() {
         let next = |time, now: &str| {
             let next = check_in(time, 7).next_after(now.parse().unwrap());
             next.format("%m-%d %H:%M").to_string()

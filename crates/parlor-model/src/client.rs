@@ -1,5 +1,5 @@
-//! What a program that keeps a talk itself sends along with the lines: notes between them, its tools, and the format
-//! that it wants. Parlor passes all this on to the model, and runs no tool.
+//! What a program that keeps its own talk sends along with the lines: notes between them, its tools, and the format
+//! that it wants. Parlor passes all this on to the model, and never runs a tool itself.
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -12,13 +12,13 @@ pub struct ClientParts {
     pub form: ReplyForm,
     /// The answer ends before any of these.
     pub stops: Vec<String>,
-    /// How much the model is to reason, in the words of OpenAI's API.
+    /// How much the model should reason, as a value of OpenAI's API.
     pub reasoning_effort: Option<String>,
-    /// The person has said that the alarms in the lines that already have an answer were false.
+    /// True if the person has said that the alarms for the already answered lines were false.
     pub is_false_alarm: bool,
 }
 
-/// Something that stands between the lines of a talk.
+/// A message between the lines of a talk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Interlude {
     /// How many lines come before it.
@@ -34,7 +34,7 @@ pub enum InterludeContent {
     ToolRound { text: String, uses: Vec<ToolUse> },
 }
 
-/// What an answer may or must be, other than speech.
+/// What an answer may or must contain other than speech.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ReplyForm {
     pub tools: Vec<OfferedTool>,
@@ -62,7 +62,7 @@ impl ReplyForm {
         )
     }
 
-    /// True if a scripted line is no answer.
+    /// True if a scripted line can't satisfy the request.
     pub fn needs_model(&self) -> bool {
         self.must_call() || self.json.is_some()
     }
@@ -107,19 +107,19 @@ pub struct NamedSchema {
     pub strict: Option<bool>,
 }
 
-/// A model's wish that the client run a tool.
+/// A model's request that the client run a tool.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToolCall {
     /// Empty if the provider gave it none.
     pub id: String,
     pub name: String,
-    /// As the model wrote them: a JSON object, unless it failed at that.
+    /// The arguments as the model wrote them. They should be a JSON object, but may be malformed.
     pub arguments: String,
     /// The sealed reasoning that led to the call, if the provider wants it back with the result.
     pub signature: Option<String>,
 }
 
-/// A call, and what the client says came of it.
+/// A call, and the result that the client reports for it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToolUse {
     pub call: ToolCall,

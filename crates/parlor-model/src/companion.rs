@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn what_two_talked_about_the_other_day_is_remembered_for_a_while() {
+    fn a_topic_that_two_talked_about_is_remembered_for_a_while() {
         let on = |day: i64| DateTime::from_timestamp(day * 86_400 + 5, 0).unwrap();
         let home = Household {
             owner: AccountId(Uuid::nil()),
@@ -317,7 +317,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn past_talks_come_back_as_they_were(talks in proptest::collection::vec((0u32.., 0u16.., proptest::collection::vec(0u8.., 0..6)), 0..20), cut: u8) {
+        fn past_talks_round_trip_through_bytes(talks in proptest::collection::vec((0u32.., 0u16.., proptest::collection::vec(0u8.., 0..6)), 0..20), cut: u8) {
             let talks: Vec<_> = talks.into_iter().map(|(topic, day, who)| PastTalk { topic, day, who }).collect();
             let bytes = PastTalk::to_bytes(&talks);
             proptest::prop_assert_eq!(PastTalk::from_bytes(&bytes), talks.clone());
@@ -327,7 +327,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ladder_has_three_rungs_and_two_ends() {
+    fn mood_rises_by_steps_and_stops_at_happy() {
         assert_eq!(Mood::Unhappy.up(1), Mood::Neutral);
         assert_eq!(Mood::Neutral.up(1), Mood::Happy);
         assert_eq!(Mood::Happy.up(1), Mood::Happy);
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_read_as_they_are_written() {
+    fn names_round_trip_through_text() {
         for mood in Mood::ALL {
             assert_eq!(mood.to_string().parse(), Ok(mood));
         }
@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn ties_come_back_as_they_were() {
+    fn ties_round_trip_through_bytes() {
         let tie = |a, b, affinity| Tie { a, b, affinity };
         let given = [tie(0, 199, -100), tie(3, 4, 100)];
         assert_eq!(Tie::from_bytes(&Tie::to_bytes(&given)), given);

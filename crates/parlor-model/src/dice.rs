@@ -1,4 +1,4 @@
-//! Dice as a parameter: the same world seed and event always roll the same.
+//! Deterministic dice: the same world seed and event always produce the same rolls.
 
 use rand_pcg::Pcg64Mcg;
 use rand_pcg::rand_core::Rng;
@@ -88,6 +88,7 @@ impl Roll {
         if probability.is_nan() || probability <= 0.0 {
             return selected;
         }
+
         let mut next = 0;
         loop {
             // Never negative, and the cast saturates.
@@ -149,16 +150,16 @@ mod tests {
     }
 
     #[test]
-    fn a_chance_of_a_tenth_comes_up_a_tenth_of_the_time() {
+    fn a_chance_of_a_tenth_succeeds_a_tenth_of_the_time() {
         let hits = (0..100_000u128)
             .filter(|n| Dice::new(7, Uuid::from_u128(*n)).chance("gossip", 0.1))
             .count();
-        // 10,000 expected, standard deviation 95: five of them either way.
+        // The mean is 10,000 and the standard deviation 95. Allow five deviations either way.
         assert!((9_525..=10_475).contains(&hits), "{hits}");
     }
 
     #[test]
-    fn what_is_certain_is_as_if_it_were_rolled() {
+    fn skipping_a_certain_roll_does_not_change_the_result() {
         let dice = Dice::new(7, Uuid::nil());
         for probability in [-1.0, 0.0, 1.0, 2.0, f64::NAN] {
             let rolled = dice.roll("rain").chance(probability);
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn each_of_many_comes_up_with_its_chance() {
+    fn each_index_is_selected_with_the_given_probability() {
         let mut roll = Dice::new(7, Uuid::nil()).roll("which");
         let mut counts = [0u32; 10];
         for _ in 0..10_000 {
@@ -175,7 +176,7 @@ mod tests {
             assert!(selected.is_sorted_by(|a, b| a < b), "{selected:?}");
             selected.iter().for_each(|n| counts[*n] += 1);
         }
-        // 3,000 expected, standard deviation 46: five of them either way.
+        // The mean is 3,000 and the standard deviation 46. Allow five deviations either way.
         assert!(
             counts.iter().all(|n| (2_770..=3_230).contains(n)),
             "{counts:?}"

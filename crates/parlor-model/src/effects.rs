@@ -18,7 +18,7 @@ pub enum Guard {
     /// and it is closed at `close_at` if given.
     Advance {
         conversation: ConversationId,
-        /// What its count must be.
+        /// The number of exchanges that it must have.
         exchanges: u32,
         /// If set, this line closes the conversation.
         close_at: Option<DateTime<Utc>>,
@@ -62,8 +62,8 @@ pub struct OutboxRow {
     pub envelope: Arc<Envelope>,
     /// Not before this time (the world's pace).
     pub due_at: DateTime<Utc>,
-    /// False: the committing process holds the row and sends it. True: it waits in the table until a relay finds it
-    /// due.
+    /// If false, the committing process holds the row and sends it. If true, the row waits in the table until a relay
+    /// finds that it is due.
     pub parked: bool,
 }
 
@@ -119,7 +119,7 @@ impl Effects {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewMove {
-    /// The move, on its way.
+    /// The move, which has not arrived yet.
     pub made: Move,
     /// The travellers in [`Move::characters`], in the same order.
     pub travellers: Vec<Traveller>,

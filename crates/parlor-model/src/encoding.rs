@@ -10,17 +10,17 @@ use encoding_rs::{
 use std::borrow::Cow;
 use std::io::{self, BufRead, Read};
 
-/// Bytes that are read at once.
+/// The number of bytes that are read at a time.
 const CHUNK_BYTES: usize = 64 << 10;
 /// How many bytes, from the first non-ASCII character on, are used to detect the encoding.
-const LOOKED_AT_BYTES: usize = 1 << 20;
+const SAMPLE_BYTES: usize = 1 << 20;
 /// Maximum bytes per character in any encoding.
 const CHARACTER_BYTES_MAX: usize = 4;
 /// How many leading bytes are searched for an encoding declaration.
 const DECLARATION_BYTES: usize = 1 << 10;
 
 /// The UTF-8 byte order mark.
-const MARK: &[u8] = b"\xef\xbb\xbf";
+const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableText {
@@ -29,7 +29,7 @@ pub enum UnreadableText {
     /// An encoding that is recognised but not supported.
     #[error("this is {0} text: save it as UTF-8")]
     Unsupported(&'static str),
-    /// A guess that the words don't bear out.
+    /// The detected encoding is only a guess, and the decoded words don't confirm it.
     #[error("this is not UTF-8 text, and {0} is only a guess: save it as UTF-8")]
     Unsure(&'static str),
 }
@@ -47,7 +47,7 @@ pub struct DecodedText<'a> {
 pub fn decode(bytes: &[u8]) -> Result<DecodedText<'_>, UnreadableText> {
     let encoding = detect(bytes, true)?;
     let text = if encoding == UTF_8 {
-        String::from_utf8_lossy(bytes.strip_prefix(MARK).unwrap_or(bytes))
+        String::from_utf8_lossy(bytes.strip_prefix(UTF_8_BOM).unwrap_or(bytes))
     } else {
         encoding.decode_with_bom_removal(bytes).0
     };
@@ -70,25 +70,28 @@ fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableT
     if let Some((encoding, _)) = Encoding::for_bom(bytes) {
         return Ok(encoding);
     }
-    if let Some(encoding) = utf_16_without_mark(bytes) {
+    if let Some(encoding) = utf_16_without_bom(bytes) {
         return Ok(encoding);
     }
+
     if is_utf_8(bytes, is_whole) {
         let is_japanese_mail = [&b"\x1b$B"[..], b"\x1b$@"]
             .iter()
             .any(|shift| memchr::memmem::find(bytes, shift).is_some());
         return Ok(if is_japanese_mail { ISO_2022_JP } else { UTF_8 });
     }
+
     if memchr::memchr(0, bytes).is_some() {
         return Err(UnreadableText::NoText);
     }
     if let Some(declared) = declared(bytes).filter(|encoding| *encoding != UTF_8) {
         return Ok(declared);
     }
+
     let guess = guess(bytes, is_whole);
     let mut likely = [guess, MACINTOSH].into_iter();
     likely
-        .find(|encoding| has_words(&encoding.decode_without_bom_handling(bytes).0))
+        .find(|encoding| has_plausible_words(&encoding.decode_without_bom_handling(bytes).0))
         .ok_or(UnreadableText::Unsure(guess.name()))
 }
 
@@ -99,8 +102,9 @@ fn guess(bytes: &[u8], is_whole: bool) -> &'static Encoding {
 }
 
 /// Only UTF-16 has a zero byte next to every space and newline.
-fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
+fn utf_16_without_bom(bytes: &[u8]) -> Option<&'static Encoding> {
     memchr::memchr(0, &bytes[..bytes.len().min(CHUNK_BYTES)])?;
+
     let mut little = 0;
     let mut big = 0;
     let mut others = 0;
@@ -112,6 +116,7 @@ fn utf_16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
             _ => {}
         }
     }
+
     // In other scripts, one byte of a letter may equal the byte of a space.
     if little > big && 4 * little > others {
         Some(UTF_16LE)
@@ -164,7 +169,7 @@ fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
 
 /// True if the non-ASCII words look plausible: letters of one script, no capital after a lower-case letter, no
 /// symbol in the middle. Text decoded with the wrong encoding is full of those.
-fn has_words(text: &str) -> bool {
+fn has_plausible_words(text: &str) -> bool {
     let is_part = |c: char| c.is_alphanumeric() || !c.is_ascii() && !c.is_whitespace();
     let mut words = 0usize;
     let mut odd = 0usize;
@@ -183,13 +188,15 @@ fn is_odd(word: &str) -> bool {
         if matches!(c, '\u{80}'..='\u{9f}' | '\u{e000}'..='\u{f8ff}' | '\u{fffd}') {
             return true;
         }
-        let is_behind = |kind: fn(char) -> bool| before.is_some_and(kind);
+        let follows = |kind: fn(char) -> bool| before.is_some_and(kind);
+
         if !c.is_alphabetic() {
-            is_after_sign = !c.is_ascii() && !stands_in_words(c) && is_behind(char::is_alphabetic);
+            is_after_sign = !c.is_ascii() && !may_occur_in_word(c) && follows(char::is_alphabetic);
             before = Some(c);
             continue;
         }
-        let is_capital_inside = !c.is_ascii() && c.is_uppercase() && is_behind(char::is_lowercase);
+
+        let is_capital_inside = !c.is_ascii() && c.is_uppercase() && follows(char::is_lowercase);
         let of = script_of(c);
         let is_mixed = script.is_some() && of.is_some() && script != of;
         if is_after_sign || is_capital_inside || is_mixed {
@@ -203,7 +210,7 @@ fn is_odd(word: &str) -> bool {
 
 /// Non-letters that may occur inside a word: combining marks, characters used as apostrophes or hyphens, the Catalan
 /// dot, and all signs of scripts with other rules.
-fn stands_in_words(c: char) -> bool {
+fn may_occur_in_word(c: char) -> bool {
     matches!(
         c,
         '\u{300}'..='\u{36f}' | '·' | '´' | '\u{ad}' | '‘' | '’' | '–' | '—' | '…'
@@ -319,6 +326,7 @@ impl<R: Read> Utf8Reader<R> {
             self.raw_at = 0;
             self.read_raw(CHUNK_BYTES)?;
         }
+
         if matches!(self.encoding, Detection::Ascii) {
             if let Some(text) = plain_ascii(&self.raw[self.raw_at..]) {
                 self.ready.push_str(text);
@@ -326,13 +334,15 @@ impl<R: Read> Utf8Reader<R> {
                 self.is_done = self.has_ended;
                 return Ok(());
             }
-            self.read_raw(LOOKED_AT_BYTES)?;
+
+            self.read_raw(SAMPLE_BYTES)?;
             let encoding = detect(&self.raw[self.raw_at..], self.has_ended)
                 .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))?;
+
             if encoding == UTF_8 {
                 self.encoding = Detection::Utf8;
-                let is_marked = self.raw[self.raw_at..].starts_with(MARK);
-                self.raw_at += if is_marked { MARK.len() } else { 0 };
+                let has_bom = self.raw[self.raw_at..].starts_with(UTF_8_BOM);
+                self.raw_at += if has_bom { UTF_8_BOM.len() } else { 0 };
             } else {
                 self.encoding = Detection::Other(encoding.new_decoder_with_bom_removal());
             }
@@ -357,6 +367,7 @@ impl<R: Read> Utf8Reader<R> {
             }
             Detection::Ascii | Detection::Utf8 => add_utf_8(part, is_last, &mut self.ready),
         };
+
         self.raw_at += read;
         self.is_done = is_last;
         self.has_replaced |= has_replaced;
@@ -384,6 +395,7 @@ fn add_utf_8(bytes: &[u8], is_last: bool, text: &mut String) -> (usize, bool) {
             }
             Err(error) => error,
         };
+
         let (valid, others) = rest.split_at(error.valid_up_to());
         text.push_str(std::str::from_utf8(valid).unwrap_or_default());
         let width = match error.error_len() {
@@ -532,7 +544,7 @@ mod tests {
         }
     }
 
-    /// [`encoding_rs`] has no encoder for it.
+    /// Encodes Mac OS Roman, for which [`encoding_rs`] has no encoder.
     fn mac(text: &str) -> Vec<u8> {
         let all: Vec<u8> = (0..=255).collect();
         let (table, _) = MACINTOSH.decode_without_bom_handling(&all);
@@ -542,7 +554,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_file_says_of_itself_counts() {
+    fn a_declared_encoding_is_used() {
         let feed = b"<?xml version='1.0' encoding='ISO-8859-2'?><a>\xb1</a>";
         assert!(decode(feed).unwrap().text.ends_with("<a>ą</a>"));
         let page = b"<html><meta charset=\"windows-1251\"><p>\xc4\xe0</p>";
@@ -550,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_not_be_told_apart_is_refused_with_a_name() {
+    fn an_undetectable_encoding_is_refused_with_a_reason() {
         // The code page of DOS, which no modern program writes.
         let dos = b"M\x81nchen, Gr\x81\xe1e, sch\x94n, K\x84se, f\x81r, \x9aber";
         let error = decode(dos).unwrap_err();
@@ -564,7 +576,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_letter_may_come_late() {
+    fn the_first_non_ascii_letter_may_come_late() {
         let long = "all of this is plain\n".repeat(20_000) + GERMAN;
         assert_eq!(streamed(long.as_bytes()).unwrap(), long);
         let (bytes, _, _) = WINDOWS_1252.encode(&long);
@@ -572,7 +584,7 @@ mod tests {
     }
 
     #[test]
-    fn damage_does_not_turn_the_rest_into_something_else() {
+    fn damaged_utf_8_is_still_read_as_utf_8() {
         let mut bytes = "Zoë: schöne Grüße 👩‍🚀".repeat(3).into_bytes();
         bytes.truncate(bytes.len() - 1);
         let mut reader = Utf8Reader::new(bytes.as_slice());
@@ -594,7 +606,7 @@ mod tests {
         })]
 
         #[test]
-        fn unicode_survives_with_and_without_mark(text in "[ a-zà-öα-ωא-ת一-龥\u{1f600}-\u{1f64f}\n]{1,300}") {
+        fn unicode_round_trips_with_and_without_a_bom(text in "[ a-zà-öα-ωא-ת一-龥\u{1f600}-\u{1f64f}\n]{1,300}") {
             let lines = format!("{text} and\nso on\n");
             prop_assert_eq!(&decode(lines.as_bytes()).unwrap().text, &lines);
             prop_assert_eq!(&streamed(lines.as_bytes()).unwrap(), &lines);

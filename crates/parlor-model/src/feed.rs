@@ -55,6 +55,7 @@ impl NewPost {
                 ..Effects::none(event)
             });
         }
+
         let exchanges = on_feed.unwrap_or(0);
         let message = Message {
             order: exchanges + 1,

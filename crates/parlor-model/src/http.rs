@@ -3,10 +3,10 @@
 use chrono::{DateTime, Utc};
 use std::time::Duration;
 
-/// Common firewalls refuse a request without one.
+/// Sent with every request, because common firewalls refuse requests without a user agent.
 pub const USER_AGENT: &str = concat!("parlor/", env!("CARGO_PKG_VERSION"));
 
-/// Reads a `Retry-After`: seconds or a date (RFC 9110, 10.2.3).
+/// Parses a `Retry-After` value: seconds or a date (RFC 9110, 10.2.3).
 pub fn retry_after(value: &str, now: DateTime<Utc>) -> Option<Duration> {
     seconds(value).or_else(|| {
         let date = DateTime::parse_from_rfc2822(value.trim()).ok()?;
@@ -14,7 +14,7 @@ pub fn retry_after(value: &str, now: DateTime<Utc>) -> Option<Duration> {
     })
 }
 
-/// Seconds, whole or with a fraction, up to a year.
+/// Parses a whole or fractional number of seconds, up to a year.
 pub fn seconds(text: &str) -> Option<Duration> {
     let seconds: f64 = text.trim().parse().ok()?;
     (0.0..31_536_000.0)

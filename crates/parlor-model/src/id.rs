@@ -57,7 +57,8 @@ uuid_id! {
     MessageId
 }
 uuid_id! {
-    /// A fact's id. That of a fact in a world file is derived, so it shows nothing of what its author calls it.
+    /// A fact's id. For a fact in a world file it is derived, so it does not reveal the name that the author gave the
+    /// fact.
     FactId
 }
 uuid_id! {

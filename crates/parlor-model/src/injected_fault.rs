@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// Default duration of a fault.
-const LASTS_USUALLY: Duration = Duration::from_secs(30);
+const LASTS_DEFAULT: Duration = Duration::from_secs(30);
 const LASTS_MAX: Duration = Duration::from_hours(1);
 /// Longest time for which a message is held.
 const BY_MAX: Duration = Duration::from_mins(1);
@@ -89,7 +89,7 @@ impl FaultKind {
 
     /// The default time for which it holds a message, and the default share of messages affected; `None` if that
     /// does not apply to this kind.
-    fn usual(self) -> (Option<Duration>, Option<f64>) {
+    fn defaults(self) -> (Option<Duration>, Option<f64>) {
         let seconds = |seconds| Some(Duration::from_secs_f32(seconds));
         match self {
             Self::Delay => (seconds(2.0), Some(1.0)),
@@ -148,16 +148,17 @@ pub struct InvalidFault {
 impl FaultTable {
     /// The fault that the table describes, unless a value is out of range or does not apply to its kind.
     pub fn checked(&self) -> Result<InjectedFault, InvalidFault> {
-        let (by, share) = self.kind.usual();
-        let needless = [
+        let (by, share) = self.kind.defaults();
+        let inapplicable = [
             ("by", self.by.is_some() && by.is_none()),
             ("share", self.share.is_some() && share.is_none()),
         ];
-        if let Some((key, _)) = needless.into_iter().find(|(_, is)| *is) {
+        if let Some((key, _)) = inapplicable.into_iter().find(|(_, is)| *is) {
             let kind = self.kind.name();
             let problem = format!("does not apply to the fault '{kind}': leave it out");
             return Err(InvalidFault { key, problem });
         }
+
         let is_share = |share| share > 0.0 && share <= 1.0;
         if !self.share.is_none_or(is_share) {
             return Err(InvalidFault {
@@ -165,10 +166,11 @@ impl FaultTable {
                 problem: "must be above 0 and at most 1: 0.25 is every fourth message".to_owned(),
             });
         }
+
         Ok(InjectedFault {
             kind: self.kind,
             after: time("after", self.after.as_deref(), LASTS_MAX)?.unwrap_or_default(),
-            lasts: time("for", self.lasts.as_deref(), LASTS_MAX)?.unwrap_or(LASTS_USUALLY),
+            lasts: time("for", self.lasts.as_deref(), LASTS_MAX)?.unwrap_or(LASTS_DEFAULT),
             by: time("by", self.by.as_deref(), BY_MAX)?.or(by),
             share: self.share.or(share),
         })
@@ -209,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_with_a_fault_is_named() {
+    fn an_invalid_fault_is_reported_with_its_key() {
         for (fault, key) in [
             ("kind = 'cut'\nshare = 0.5", "share"),
             ("kind = 'lose'\nshare = 25", "share"),

@@ -94,6 +94,7 @@ impl<'s> Validator<'s> {
         if !schema.is_object() && *schema != Value::Bool(true) {
             return Err(SchemaError(schema.to_string()));
         }
+
         for (keyword, given) in schema.as_object().into_iter().flatten() {
             let unusable = || SchemaError(keyword.clone());
             match (keyword.as_str(), given) {
@@ -105,7 +106,7 @@ impl<'s> Validator<'s> {
                 }
                 ("additionalProperties", Value::Bool(false)) => {}
                 ("additionalProperties" | "items", _) => self.prepare(given)?,
-                ("$ref", _) if self.referred(given).is_some() => {}
+                ("$ref", _) if self.resolve_reference(given).is_some() => {}
                 ("pattern", Value::String(pattern)) if self.patterns.contains_key(&**pattern) => {}
                 ("pattern", Value::String(pattern)) => {
                     // As in JavaScript, `\d` matches only ASCII digits.
@@ -114,14 +115,14 @@ impl<'s> Validator<'s> {
                         .insert(pattern, regex.map_err(|_| unusable())?);
                 }
                 (known, _) if ANNOTATIONS.contains(&known) => {}
-                (known, _) if ASSERTIONS.contains(&known) && suits(known, given) => {}
+                (known, _) if ASSERTIONS.contains(&known) && has_valid_operand(known, given) => {}
                 _ => return Err(unusable()),
             }
         }
         Ok(())
     }
 
-    fn referred(&self, reference: &Value) -> Option<&'s Value> {
+    fn resolve_reference(&self, reference: &Value) -> Option<&'s Value> {
         self.root.pointer(reference.as_str()?.strip_prefix('#')?)
     }
 
@@ -134,6 +135,7 @@ impl<'s> Validator<'s> {
         let Some(rule) = schema.as_object() else {
             return Vec::new();
         };
+
         let mut found = Vec::new();
         for (keyword, given) in rule {
             found.extend(self.within(rule, keyword, value, at));
@@ -162,7 +164,7 @@ impl<'s> Validator<'s> {
             |schema, key: &str, value| self.against(schema, value, &ValuePath::Key(at, key));
         match (keyword, value) {
             ("$ref", _) => self
-                .referred(given)
+                .resolve_reference(given)
                 .map_or_else(Vec::new, |schema| self.against(schema, value, at)),
             ("items", Value::Array(items)) => (items.iter().enumerate())
                 .flat_map(|(index, item)| self.against(given, item, &ValuePath::Index(at, index)))
@@ -209,6 +211,7 @@ impl<'s> Validator<'s> {
             }
             _ => holds(keyword, given, value),
         };
+
         if holds {
             Vec::new()
         } else {
@@ -217,8 +220,8 @@ impl<'s> Validator<'s> {
     }
 }
 
-/// True if an assertion has the kind of value that it takes.
-fn suits(assertion: &str, given: &Value) -> bool {
+/// True if the value given for an assertion is of the type that the assertion takes.
+fn has_valid_operand(assertion: &str, given: &Value) -> bool {
     const TYPES: [&str; 7] = [
         "array", "boolean", "integer", "null", "number", "object", "string",
     ];
@@ -246,15 +249,16 @@ fn holds(keyword: &str, given: &Value, value: &Value) -> bool {
     let limit = || given.as_u64().and_then(|limit| usize::try_from(limit).ok());
     let at_least = |count: usize| limit().is_none_or(|least| count >= least);
     let at_most = |count: usize| limit().is_none_or(|most| count <= most);
-    let lies = |number, is: fn(Ordering) -> bool| compare(number, given).is_none_or(is);
+    let compares = |number, is: fn(Ordering) -> bool| compare(number, given).is_none_or(is);
+
     match (keyword, value) {
         ("type", _) => types(given).any(|name| is_of_type(name, value)),
         ("const", _) => value == given,
         ("enum", _) => items(given).contains(value),
-        ("minimum", Value::Number(number)) => lies(number, Ordering::is_ge),
-        ("maximum", Value::Number(number)) => lies(number, Ordering::is_le),
-        ("exclusiveMinimum", Value::Number(number)) => lies(number, Ordering::is_gt),
-        ("exclusiveMaximum", Value::Number(number)) => lies(number, Ordering::is_lt),
+        ("minimum", Value::Number(number)) => compares(number, Ordering::is_ge),
+        ("maximum", Value::Number(number)) => compares(number, Ordering::is_le),
+        ("exclusiveMinimum", Value::Number(number)) => compares(number, Ordering::is_gt),
+        ("exclusiveMaximum", Value::Number(number)) => compares(number, Ordering::is_lt),
         ("minLength", Value::String(text)) => at_least(text.chars().count()),
         ("maxLength", Value::String(text)) => at_most(text.chars().count()),
         ("minItems", Value::Array(items)) => at_least(items.len()),

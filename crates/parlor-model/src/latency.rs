@@ -72,7 +72,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn short_legs_are_kept_to_the_microsecond_and_endless_ones_are_cut() {
+    fn short_legs_are_exact_and_huge_ones_are_clamped() {
         let latency = LatencyBreakdown {
             waited: 2_047,
             loaded: 0,
@@ -86,7 +86,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_long_leg_is_kept_to_a_thousandth(micros in 0u64..=2_047 << 31) {
+        fn a_long_leg_is_accurate_to_a_thousandth(micros in 0u64..=2_047 << 31) {
             let latency = LatencyBreakdown { waited: micros, spoke: micros, ..LatencyBreakdown::default() };
             let kept = LatencyBreakdown::unpack(latency.pack());
             prop_assert_eq!(kept.waited, kept.spoke);
@@ -95,7 +95,7 @@ mod tests {
         }
 
         #[test]
-        fn every_number_is_some_legs(packed in any::<i64>()) {
+        fn every_number_can_be_unpacked(packed in any::<i64>()) {
             let longest = Duration::from_micros(3 * (2_047 << 31));
             prop_assert!(LatencyBreakdown::unpack(packed).in_hand() <= longest);
         }

@@ -11,12 +11,13 @@ use unicode_security::{MixedScript, skeleton};
 
 /// The longest name in a prompt, in characters.
 pub const LABEL_CHARS_MAX: usize = 60;
-/// The colon, and what passes for one.
+/// The colon and the characters that look like it.
 pub const COLONS: [char; 13] = [
     ':', '：', '﹕', '︓', '︰', '∶', '꞉', 'ː', '˸', '⁚', '։', '׃', 'ꓽ',
 ];
 
-/// A name as it stands before a line in a prompt: one line without colons, of at most [`LABEL_CHARS_MAX`] characters.
+/// A name as it appears before a line in a prompt: a single line without colons, of at most [`LABEL_CHARS_MAX`]
+/// characters.
 pub fn label(name: &str) -> String {
     let is_gap =
         |c: char| c.is_whitespace() || c.is_control() || is_hidden(c) || COLONS.contains(&c);
@@ -34,23 +35,24 @@ pub fn is_undisguised(name: &str) -> bool {
     label(name) == name && name.is_single_script()
 }
 
-/// False for a character that makes no difference between names.
+/// False for a character that is ignored when names are compared.
 pub fn tells_apart(c: char) -> bool {
     if c.is_ascii() {
         return c.is_ascii_alphanumeric();
     }
-    let is_unseen = is_hidden(c) || is_joiner(c) || c.general_category() == GeneralCategory::Format;
+    let is_invisible =
+        is_hidden(c) || is_joiner(c) || c.general_category() == GeneralCategory::Format;
     let is_sign = matches!(
         c.general_category_group(),
         GeneralCategoryGroup::Punctuation | GeneralCategoryGroup::Separator
     );
-    !(is_unseen || is_sign || c.is_control() || COLONS.contains(&c))
+    !(is_invisible || is_sign || c.is_control() || COLONS.contains(&c))
 }
 
-/// What is left of a name for a reader, kept for comparing it with many.
+/// A name reduced to what a reader sees, precomputed so that it can be compared with many others.
 #[derive(Debug, Clone)]
 pub struct NameLook {
-    /// Of the whole name and, if that differs, of its [`label`].
+    /// The readings of the whole name and, if that differs, of its [`label`].
     readings: Vec<NameReading>,
 }
 
@@ -80,7 +82,7 @@ impl NameLook {
         })
     }
 
-    /// `pick` chooses the letters to compare, given how many the other has.
+    /// `pick` selects the letters to compare, given the number of letters in the other name.
     fn compare(&self, other: &Self, pick: fn(&[char], usize) -> Option<&[char]>) -> bool {
         let is_same = |mine: &[char], theirs: &[char]| {
             pick(mine, theirs.len()).is_some_and(|mine| {
@@ -90,23 +92,24 @@ impl NameLook {
         self.readings.iter().any(|mine| {
             let mut theirs = other.readings.iter();
             theirs.any(|theirs| {
-                is_same(&mine.shapes, &theirs.shapes) || is_same(&mine.small, &theirs.small)
+                is_same(&mine.shapes, &theirs.shapes)
+                    || is_same(&mine.lower_case, &theirs.lower_case)
             })
         })
     }
 }
 
-/// A text's letters, read in two ways because case and shape don't agree: Cyrillic `В` has the shape of `B`, but `в`
-/// not that of `b`.
+/// A text's letters, normalised in two ways because case and shape don't agree: Cyrillic `В` looks like `B`, but `в`
+/// does not look like `b`.
 #[derive(Debug, Clone)]
 struct NameReading {
-    /// By shape first, then in lower case.
+    /// Normalised by shape first, then converted to lower case.
     shapes: Vec<char>,
-    /// In lower case first, then by shape.
-    small: Vec<char>,
+    /// Converted to lower case first, then normalised by shape.
+    lower_case: Vec<char>,
 }
 
-/// Looking a letter up in Unicode's tables is slow, and names are read for every line that addresses somebody.
+/// Cached because Unicode table lookups are slow, and names are compared for every line that addresses somebody.
 static ASCII_READINGS: LazyLock<[NameReading; 128]> = LazyLock::new(|| {
     std::array::from_fn(|code| NameReading::looked_up(&char::from(code as u8).to_string()))
 });
@@ -116,14 +119,15 @@ impl NameReading {
         if !text.is_ascii() {
             return Self::looked_up(text);
         }
+
         let mut reading = Self {
             shapes: Vec::with_capacity(text.len()),
-            small: Vec::with_capacity(text.len()),
+            lower_case: Vec::with_capacity(text.len()),
         };
         for byte in text.bytes() {
             let letter = &ASCII_READINGS[usize::from(byte)];
             reading.shapes.extend_from_slice(&letter.shapes);
-            reading.small.extend_from_slice(&letter.small);
+            reading.lower_case.extend_from_slice(&letter.lower_case);
         }
         reading
     }
@@ -131,23 +135,26 @@ impl NameReading {
     fn looked_up(text: &str) -> Self {
         let mut reading = Self {
             shapes: Vec::new(),
-            small: Vec::new(),
+            lower_case: Vec::new(),
         };
         for c in text.chars().filter(|c| *c == '|' || tells_apart(*c)).nfkd() {
             if tells_apart(c) {
-                // By way of upper case, `ß` is `ss` and `ς` is `σ`.
-                let small = c.to_uppercase().flat_map(char::to_lowercase);
-                reading.small.extend(skeleton(&String::from_iter(small)));
+                // Going through upper case turns `ß` into `ss` and `ς` into `σ`.
+                let lower_case = c.to_uppercase().flat_map(char::to_lowercase);
+                reading
+                    .lower_case
+                    .extend(skeleton(&String::from_iter(lower_case)));
             } else if c != '|' {
                 continue;
             }
+
             for shape in skeleton(c.encode_utf8(&mut [0; 4])) {
                 match shape {
                     'l' if c.is_uppercase() => reading.shapes.push('I'),
                     'L' => reading.shapes.push('L'),
                     _ => {
-                        let small = String::from_iter(shape.to_lowercase());
-                        reading.shapes.extend(skeleton(&small));
+                        let lower_case = String::from_iter(shape.to_lowercase());
+                        reading.shapes.extend(skeleton(&lower_case));
                     }
                 }
             }
@@ -156,17 +163,17 @@ impl NameReading {
     }
 }
 
-/// `I` passes for `i` by case and for `l` by shape, and yet Ian is not Lan.
+/// `I` matches `i` by case and `l` by shape, but `i` must not match `l`: Ian is not Lan.
 fn is_same_letter((one, other): (&char, &char)) -> bool {
     let pair = (*one.min(other), *one.max(other));
     one == other || matches!(pair, ('I', 'i' | 'l') | ('L', 'l'))
 }
 
-/// The names in a talk, which a newcomer's must not pass for.
+/// The names in a talk. A newcomer's name must not look like any of them.
 #[derive(Debug)]
 pub struct NamesInTalk {
     looks: Vec<NameLook>,
-    /// The last number that was tried. It only grows, so that many namesakes cost little.
+    /// The last number that was tried. It only grows, so that numbering many namesakes stays cheap.
     number: u32,
 }
 
@@ -178,7 +185,7 @@ impl NamesInTalk {
         }
     }
 
-    /// Takes the wanted name or, if it can pass for one that is taken, that name with a number.
+    /// Reserves the wanted name or, if it looks like one that is taken, that name with a number.
     pub fn take(&mut self, wanted: &str) -> Name {
         let mut name = wanted.to_owned();
         loop {
@@ -193,7 +200,7 @@ impl NamesInTalk {
     }
 }
 
-/// A long name gives way, so that a prompt doesn't cut the number off.
+/// Appends a number, shortening a long name so that a prompt doesn't cut the number off.
 fn numbered(name: &str, number: u32) -> String {
     let suffix = format!(" {number}");
     let room = LABEL_CHARS_MAX - suffix.len();

@@ -5,30 +5,30 @@ use crate::room::RoomLine;
 use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
-/// Stands for a line, and for its copies in branches.
+/// Identifies a line together with its copies in branches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct LineKey(pub Uuid);
 
 impl LineKey {
-    /// Clients choose ids, so only an id and a time together are a line's own.
+    /// Clients choose ids, so it takes the id and the time together to identify a line.
     pub fn of(id: MessageId, at: DateTime<Utc>) -> Self {
         let time = u128::from(at.timestamp_micros().cast_unsigned());
         Self(Uuid::from_u128(id.0.as_u128() ^ time))
     }
 
-    /// Stands for a line only for as long as it has its present text.
+    /// A key that identifies a line only for as long as its text is unchanged.
     pub fn of_wording(line: &RoomLine) -> Self {
         let key = Self::of(line.id, line.at);
         Self(Uuid::new_v5(&key.0, line.text.as_bytes()))
     }
 
-    /// The id with which a line of that time has this key.
+    /// The id of the line that has this key and was said at `at`.
     pub fn id_at(self, at: DateTime<Utc>) -> MessageId {
         MessageId(Self::of(MessageId(self.0), at).0)
     }
 }
 
-/// The line that another answers or passes on. What hides it, hides the other too.
+/// The line that another line answers or passes on. Whatever hides this line also hides the other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LineOrigin {
     pub key: LineKey,

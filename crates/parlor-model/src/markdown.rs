@@ -1,9 +1,9 @@
-//! Tells code from prose in Markdown, one character at a time.
+//! Distinguishes code from prose in Markdown, one character at a time.
 
-/// The fewest signs that make a fence.
+/// The minimum number of backticks or tildes in a fence.
 const FENCE_SIGNS_MIN: usize = 3;
 
-/// Backticks or tildes in a row.
+/// A run of consecutive backticks or tildes.
 #[derive(Debug, Clone, Copy)]
 struct Run {
     sign: char,
@@ -11,7 +11,7 @@ struct Run {
     begins_row: bool,
 }
 
-/// Knows whether the text so far ends inside code. Code in single backticks ends with its row at the latest.
+/// Tracks whether the text so far ends inside code. Inline code ends at the end of its row at the latest.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct CodeTracker {
     fence: Option<Run>,
@@ -21,7 +21,7 @@ pub struct CodeTracker {
     span: usize,
     /// The run that is being read.
     run: Option<Run>,
-    /// The row has more than blanks and the marks of lists and quotations.
+    /// The row contains more than whitespace, list markers and quotation markers.
     has_text: bool,
 }
 
@@ -69,7 +69,7 @@ impl CodeTracker {
         let Some(run) = self.run.take() else { return };
         match self.fence {
             Some(open) => {
-                // With a language after it, a fence opens a block that this one only shows.
+                // A fence followed by a language does not close the block: it opens an example block inside it.
                 let closes = self.is_fence_new || run.begins_row && !next.is_alphanumeric();
                 if closes && run.sign == open.sign && run.length >= open.length {
                     self.fence = None;
@@ -87,7 +87,7 @@ impl CodeTracker {
     }
 
     fn end_row(&mut self) {
-        // People open a block at the end of a sentence, too.
+        // People also open a block at the end of a sentence.
         if self.span >= FENCE_SIGNS_MIN {
             self.fence = Some(Run {
                 sign: '`',

@@ -80,7 +80,7 @@ impl Slug {
     /// Addresses and conversations depend on the result, so it must not change; newcomers use [`Slug::candidates`].
     pub fn of_name(name: &str) -> Option<Self> {
         Self::joined(name)
-            .or_else(|| Self::spelt(name))
+            .or_else(|| Self::transliterated(name))
             .or_else(|| (!name.is_ascii()).then(|| Self::hashed("name", name, HASH_DIGITS[1])))
     }
 
@@ -88,19 +88,19 @@ impl Slug {
     /// `fox-face`), then the same with a few digits unique to this name. The same name always gives the same slugs.
     pub fn candidates(name: &str) -> impl Iterator<Item = Self> + use<> {
         let own = Self::of_this_name_alone(name);
-        Self::spelt(name).into_iter().chain(own)
+        Self::transliterated(name).into_iter().chain(own)
     }
 
     /// Slugs unique to this name, shortest first: the name in ASCII with a hash suffix (`zoe-1f0c`).
     pub fn of_this_name_alone(name: &str) -> impl Iterator<Item = Self> + use<> {
-        let spelt = Self::spelt(name);
-        let stem = spelt.as_ref().map_or("name", Self::as_str);
+        let transliterated = Self::transliterated(name);
+        let stem = transliterated.as_ref().map_or("name", Self::as_str);
         let own = HASH_DIGITS.map(|digits| Self::hashed(stem, name, digits));
         own.into_iter()
     }
 
     /// The name transliterated to ASCII from any script.
-    fn spelt(name: &str) -> Option<Self> {
+    fn transliterated(name: &str) -> Option<Self> {
         Self::joined(&deunicode(name))
     }
 
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_that_had_a_slug_keeps_it_and_every_other_gets_one() {
+    fn existing_slugs_are_unchanged_and_other_names_are_transliterated() {
         let kept = [
             ("Zoé", "zo"),
             ("Иван 2", "2"),
@@ -227,12 +227,12 @@ mod tests {
         for (name, slug) in kept.into_iter().chain(new) {
             assert_eq!(Slug::of_name(name).unwrap().as_str(), slug);
         }
-        // A script that nobody can spell.
+        // A script that can't be transliterated.
         assert!(Slug::of_name("\u{f8d0}\u{f8d1}").is_some());
     }
 
     #[test]
-    fn newcomers_have_slugs_of_their_own_in_every_script() {
+    fn newcomers_get_distinct_slugs_in_every_script() {
         let names = [
             "Zoé",
             "Zoë",
@@ -269,7 +269,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_seen_is_told_from_what_scripts_and_emoji_need() {
+    fn hidden_characters_exclude_those_that_scripts_and_emoji_need() {
         for hidden in [
             "a\u{202e}b",
             "a\u{200b}",
@@ -289,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slug_has_no_path_nor_case() {
+    fn a_slug_has_no_path_separators_or_upper_case() {
         for bad in [
             "",
             "a/b",

@@ -35,12 +35,12 @@ fn unaddressed(text: &str) -> String {
         let (before, from) = rest.split_at(at);
         let after = &from[NAMELESS.len()..];
         said.push_str(before);
-        rest = left_out(&mut said, after).unwrap_or_else(|| {
+        rest = strip_address(&mut said, after).unwrap_or_else(|| {
             said.push_str(NAMELESS);
             after
         });
         if said.trim_end().is_empty() || said.trim_end().ends_with(BEGINNINGS) {
-            rest = begin(&mut said, rest);
+            rest = capitalise(&mut said, rest);
         }
     }
     said + rest
@@ -48,7 +48,7 @@ fn unaddressed(text: &str) -> String {
 
 /// If the name is used to address somebody, trims the lead-in from `said` and returns the remaining text; otherwise
 /// `None`.
-fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
+fn strip_address<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
     let before = said.trim_end();
     let is_word = said.ends_with(char::is_alphanumeric);
     // Text between asterisks describes an action: `*smiles at Guest.*`
@@ -56,10 +56,12 @@ fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
     if is_word || is_action || !(after.trim_end().is_empty() || after.starts_with(ENDINGS)) {
         return None;
     }
+
     if before.ends_with(COMMAS) {
         said.truncate(before.trim_end_matches(COMMAS).len());
         return Some(after);
     }
+
     let is_break = |c: char| BEGINNINGS.contains(&c) || COMMAS.contains(&c) || c == ';';
     let clause = before.rsplit(is_break).next().unwrap_or(before);
     match clause.split_whitespace().count() {
@@ -74,7 +76,7 @@ fn left_out<'a>(said: &mut String, after: &'a str) -> Option<&'a str> {
 }
 
 /// Begins a sentence with a capital letter.
-fn begin<'a>(said: &mut String, rest: &'a str) -> &'a str {
+fn capitalise<'a>(said: &mut String, rest: &'a str) -> &'a str {
     let mut letters = rest.chars();
     match letters.next().filter(|first| first.is_alphabetic()) {
         Some(first) => {
@@ -90,7 +92,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nobody_is_addressed_by_a_name_that_they_have_not_told() {
+    fn nobody_is_addressed_by_the_placeholder_name() {
         for (text, said) in [
             ("Mind the step, Guest.", "Mind the step."),
             ("Is it four already, Guest?", "Is it four already?"),
@@ -107,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn what_speaks_of_them_or_of_something_else_stays() {
+    fn other_uses_of_the_placeholder_name_are_kept() {
         for text in [
             "",
             "Be my guest.",

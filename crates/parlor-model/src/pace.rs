@@ -20,7 +20,7 @@ pub struct InvalidPace(pub String);
 impl Pace {
     pub const NONE: Self = Self(Duration::ZERO);
 
-    /// Cuts `duration` to a day.
+    /// Limits `duration` to a day.
     pub fn new(duration: Duration) -> Self {
         Self(duration.min(PACE_MAX))
     }
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_pace_reads_as_people_write_it() {
+    fn a_pace_is_parsed_as_people_write_it() {
         for (text, millis) in [
             ("0", 0),
             ("30ms", 30),

@@ -13,10 +13,10 @@ use std::path::Path;
 pub const FILE: u32 = 0o600;
 const DIRECTORY: u32 = 0o700;
 /// Read, write and execute, for the owner, the group and everybody.
-const RIGHTS: u32 = 0o777;
-const OWNERS_RIGHTS: u32 = 0o600;
+const PERMISSION_BITS: u32 = 0o777;
+const OWNER_READ_WRITE: u32 = 0o600;
 /// Set-group-ID, and writable for the group.
-const GROUPS_DIRECTORY: u32 = 0o2020;
+const GROUP_DIRECTORY: u32 = 0o2020;
 
 /// Creates a file, or truncates an existing one.
 ///
@@ -58,15 +58,17 @@ pub fn create_dir(path: &Path) -> io::Result<()> {
 /// # Errors
 /// Fails if the file's metadata can't be read.
 pub fn restrict(path: &Path) -> io::Result<bool> {
-    let known = path.metadata()?;
-    if !known.is_file() {
+    let metadata = path.metadata()?;
+    if !metadata.is_file() {
         return Ok(true);
     }
-    let mode = known.mode() & RIGHTS;
-    let wanted = wanted(path, &known)?;
+
+    let mode = metadata.mode() & PERMISSION_BITS;
+    let wanted = wanted(path, &metadata)?;
     if mode == wanted {
         return Ok(true);
     }
+
     match std::fs::set_permissions(path, Permissions::from_mode(wanted)) {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(mode & !wanted == 0),
         changed => changed.map(|()| true),
@@ -77,18 +79,20 @@ pub fn restrict(path: &Path) -> io::Result<bool> {
 ///
 /// # Errors
 /// Fails if its directory's metadata can't be read.
-pub fn is_open_to_others(path: &Path, known: &Metadata) -> io::Result<bool> {
-    Ok(known.mode() & RIGHTS & !wanted(path, known)? & !OWNERS_RIGHTS != 0)
+pub fn is_open_to_others(path: &Path, metadata: &Metadata) -> io::Result<bool> {
+    Ok(metadata.mode() & PERMISSION_BITS & !wanted(path, metadata)? & !OWNER_READ_WRITE != 0)
 }
 
 /// The permissions that a file at this path should have.
-fn wanted(path: &Path, known: &Metadata) -> io::Result<u32> {
-    let above = path.parent().filter(|above| !above.as_os_str().is_empty());
-    let above = above.unwrap_or(Path::new(".")).metadata()?;
-    let owners = known.mode() & OWNERS_RIGHTS;
-    let is_groups =
-        above.mode() & GROUPS_DIRECTORY == GROUPS_DIRECTORY && above.uid() != known.uid();
-    Ok(if is_groups {
+fn wanted(path: &Path, metadata: &Metadata) -> io::Result<u32> {
+    let parent = path
+        .parent()
+        .filter(|parent| !parent.as_os_str().is_empty());
+    let parent = parent.unwrap_or(Path::new(".")).metadata()?;
+    let owners = metadata.mode() & OWNER_READ_WRITE;
+    let is_shared_with_group =
+        parent.mode() & GROUP_DIRECTORY == GROUP_DIRECTORY && parent.uid() != metadata.uid();
+    Ok(if is_shared_with_group {
         owners | owners >> 3
     } else {
         owners
@@ -112,15 +116,17 @@ mod tests {
     }
 
     #[test]
-    fn what_is_made_is_its_owners_alone_also_what_was_there() {
+    fn new_and_existing_files_are_restricted_to_their_owner() {
         let dir = scratch("made");
         assert_eq!(
             [mode(&dir), mode(&dir.join("within"))],
             [DIRECTORY, DIRECTORY]
         );
+
         let path = dir.join("file");
         create(&path).unwrap();
         assert_eq!(mode(&path), FILE);
+
         std::fs::set_permissions(&path, Permissions::from_mode(0o664)).unwrap();
         assert!(is_open_to_others(&path, &path.metadata().unwrap()).unwrap());
         create(&path).unwrap();
@@ -130,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn a_device_stays_as_it_is() {
+    fn a_device_keeps_its_permissions() {
         let before = mode(Path::new("/dev/null"));
         create(Path::new("/dev/null")).unwrap();
         assert_eq!(mode(Path::new("/dev/null")), before);

@@ -1,7 +1,7 @@
-//! Which older lines come to mind: pure rules, the same whatever store they lie in.
+//! Decides which older lines are recalled. The rules are pure and the same for every store.
 //!
-//! A store finds candidates by its full-text index; here it is decided which words are worth asking
-//! for, and which of the candidates fit best:
+//! A store finds candidates with its full-text index. This module decides which words are worth querying and which
+//! candidates fit best:
 //!
 //! ```text
 //! score     = relevance * (1 + recency) * (1 + feeling)
@@ -19,7 +19,7 @@ use crate::words::{self, is_filler};
 use chrono::{DateTime, TimeDelta, Utc};
 use std::collections::HashSet;
 
-/// After this time a line is half as near.
+/// The age at which a line's recency has halved.
 pub const HALF_LIFE: TimeDelta = TimeDelta::days(7);
 /// Maximum number of words considered from what is being said.
 const CONSIDERED_MAX: usize = 24;
@@ -91,10 +91,12 @@ impl Reminder {
             .map(|(message, _)| (scale.score(&message), message))
             .filter(|(score, _)| *score > 0.0)
             .collect();
+
         ranked.sort_by(|(one, a), (other, b)| {
             let newer = (b.created_at, b.id).cmp(&(a.created_at, a.id));
             other.total_cmp(one).then(newer)
         });
+
         let mut texts = HashSet::new();
         ranked.retain(|(_, message)| texts.insert(message.text.clone()));
         ranked.truncate(usize::try_from(self.limit).unwrap_or(usize::MAX));
@@ -261,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_known_foreign_or_later_does_not_come_to_mind() {
+    fn known_unheard_unrelated_and_future_lines_are_not_recalled() {
         let mut overheard = line(2, "my sandwich!", -0.5, 1);
         overheard.1 = vec!["Rachel".into(), "Joey".into()];
         let mut by_joey = line(3, "my sandwich!", -0.5, 1);
@@ -280,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_words_come_to_mind_once() {
+    fn identical_texts_are_recalled_once() {
         let found = vec![
             line(1, "my sandwich!", 0.0, 2),
             line(2, "my sandwich!", 0.0, 1),
@@ -289,13 +291,13 @@ mod tests {
     }
 
     #[test]
-    fn fillers_and_names_are_not_asked_for() {
+    fn fillers_and_names_are_not_queried() {
         let words = Reminder::words_of("Rachel, have you seen the Sandwich?", &["Ross", "Rachel"]);
         assert_eq!(words, ["seen", "sandwich"]);
     }
 
     #[test]
-    fn rare_words_are_asked_for_and_common_ones_are_not() {
+    fn rare_words_are_queried_and_common_ones_are_not() {
         let asked = |word: &str, lines| QueryWord {
             word: word.to_owned(),
             lines,

@@ -1,6 +1,6 @@
-//! What a character may bring up again later. A line about a danger never comes back, nor does the stretch
-//! that follows it, so that nobody is reminded of it unasked. This holds in every kind of talk, also where a world
-//! shows no help.
+//! What a character may bring up again later. A line about a danger is never recalled, and neither are the lines that
+//! follow it for a while, so that nobody is reminded of it without asking. This applies to every kind of talk, even in
+//! worlds that show no help.
 
 use crate::conversation::SpeakerRole;
 use crate::crisis::{CrisisHelp, GENTLE_LINES};
@@ -21,7 +21,7 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
     phrases.recognise(text).is_none()
 }
 
-/// True if a line speaks of a danger, or did before it was changed.
+/// True if a line speaks of a danger, or did so before it was edited.
 pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
     line.crisis_care().is_some_and(|care| care.parts > 0) || !is_recallable(phrases, &line.text)
 }
@@ -31,16 +31,16 @@ pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
 pub(crate) struct TalkSoFar {
     /// The people whose latest line may be recalled, each with that line.
     plain: Vec<(Uuid, LineOrigin)>,
-    /// How many more lines of people belong to the stretch of a crisis. Not all have a mark: they may be somebody
-    /// else's, or follow a line that became painful by an edit.
+    /// How many more lines from people are protected because they follow a crisis. Not all of them are marked: they may
+    /// be somebody else's, or follow a line that became painful through an edit.
     protected_for: usize,
-    /// True if the latest line of a person belongs to one.
+    /// True if the latest line from a person is protected in this way.
     is_protected: bool,
 }
 
 impl TalkSoFar {
-    /// Takes the next line. Returns false in the stretch of a crisis, and for an answer to a line that is unknown or
-    /// deleted.
+    /// Records the next line. Returns false for a line that is protected because of a crisis, and for an answer to a
+    /// line that is unknown or deleted.
     pub(crate) fn note(&mut self, line: &RoomLine, is_painful: bool) -> bool {
         let person = person_of(line);
         let is_marked = is_painful || line.crisis_care().is_some();
@@ -48,6 +48,7 @@ impl TalkSoFar {
             let is_plain_answer = person.is_none() || self.answered_by(line).is_some();
             return !is_marked && !self.is_protected && is_plain_answer;
         }
+
         self.is_protected = is_marked || self.protected_for > 0;
         self.protected_for = if line.changes.false_alarm {
             0
@@ -56,6 +57,7 @@ impl TalkSoFar {
         } else {
             self.protected_for.saturating_sub(1)
         };
+
         self.plain.retain(|(other, _)| Some(*other) != person);
         if !self.is_protected && !line.changes.deleted {
             self.plain
@@ -77,7 +79,7 @@ fn person_of(line: &RoomLine) -> Option<Uuid> {
     line.account.filter(|_| line.passes_on.is_none())
 }
 
-/// The runs of words by which a line quotes a painful one.
+/// The word sequences that show that a line quotes a painful one.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct PainfulQuotes(HashSet<u64>);
 
@@ -86,7 +88,7 @@ impl PainfulQuotes {
         self.0.extend(word_runs(painful));
     }
 
-    /// `runs` keeps those of `text`: thousands of lines are asked about for each answer.
+    /// `runs` caches the word sequences of `text`, because thousands of lines are checked for each answer.
     pub(crate) fn are_in(&self, text: &str, runs: &OnceLock<Vec<u64>>) -> bool {
         !self.0.is_empty()
             && runs

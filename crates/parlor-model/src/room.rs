@@ -65,9 +65,10 @@ pub struct RoomState {
     /// The members who had a seat when the author's note was last changed. Empty for the note that a talk began with.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub note_audience: Vec<SeatNumber>,
-    /// The lines up to this order were said while it was a chat. They are in no prompt while anybody else listens.
+    /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
+    /// else is listening.
     pub confided_through: u32,
-    /// The answer that the chat still owed when it became a room. It is confided too, whatever its order.
+    /// The answer that was still pending when the chat became a room. It is confided too, whatever its order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confided_answer: Option<MessageId>,
     /// The members with whom the owner has shared those lines.
@@ -87,7 +88,7 @@ pub struct RoomState {
     pub seats: SeatNumber,
     /// The characters' pending turns, oldest first.
     pub turns: Vec<RoomTurn>,
-    /// The turn that was stopped last. The process that was writing it keeps what it had shown.
+    /// The turn that was stopped last. The process that was writing it stores the text that it had already shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stopped: Option<RoomTurn>,
     /// The order of each character's latest line.
@@ -96,20 +97,21 @@ pub struct RoomState {
     pub partners: BTreeMap<SeatNumber, SeatNumber>,
     /// How each character feels about the others, -1.0 to 1.0; strangers are left out.
     pub bonds: BTreeMap<SeatNumber, BTreeMap<SeatNumber, f64>>,
-    /// Up to the line with this order, characters only answer, because somebody has said something painful.
+    /// Up to the line with this order, characters only speak in answer, because somebody has said something painful.
     pub gentle_until: u32,
     /// The number of edits made to lines.
     pub changes: u32,
     /// The most recently edited lines, oldest first; other processes use them to find what to announce.
     pub changed: Vec<MessageId>,
-    /// The connections that were given up, but may still be open.
+    /// The connections that are presumed dead but may still be open.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lapses: Vec<RoomLapse>,
-    /// How often somebody was added to the audience of earlier lines; an edit that began before starts over.
+    /// How many times somebody has been added to the audience of earlier lines. An edit that began before such a change
+    /// starts over.
     pub admissions: u32,
 }
 
-/// What a person has missed since the process that holds their connection was taken for dead.
+/// What a person has missed since the process that holds their connection was presumed dead.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomLapse {
     pub seat: SeatNumber,
@@ -121,7 +123,7 @@ pub struct RoomLapse {
     pub turns: Vec<MessageId>,
 }
 
-/// Rooms that earlier releases stored may have any title.
+/// Removes invisible characters, because earlier releases stored titles without checking them.
 fn stored_title<'de, D: serde::Deserializer<'de>>(stored: D) -> Result<String, D::Error> {
     String::deserialize(stored).map(|title| crate::text::without_invisible(&title))
 }
@@ -138,7 +140,7 @@ pub struct RoomCharacter {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RoomMember {
     pub seat: SeatNumber,
-    /// Their name, which passes for no other in the room ([`crate::likeness`]).
+    /// Their name, which does not look like any other in the room ([`crate::likeness`]).
     pub name: Name,
     /// Set for a person.
     pub account: Option<Uuid>,
@@ -147,10 +149,10 @@ pub struct RoomMember {
     pub standing: MemberStanding,
     /// The processes that hold this person's connections.
     pub hosts: Vec<Uuid>,
-    /// This person has once given up or lost a seat here, unlike somebody whom a branch only names.
+    /// True if this person once gave up or lost a seat here, as opposed to somebody who is only named in a branch.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub had_seat: bool,
-    /// The name that they had when the person in another seat left, if it has changed since.
+    /// For each person who has left, the name that this member had at that time, if it has changed since.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub known_as: BTreeMap<SeatNumber, Name>,
 }
@@ -184,7 +186,7 @@ pub struct RoomTurn {
     /// Who may hear it: nobody who missed its cause, unless it is gossip.
     pub audience: Vec<SeatNumber>,
     pub whisper: bool,
-    /// The asker hears it even if they are not connected then, and will fetch it.
+    /// True if the asker hears it even while disconnected, because they will fetch it later.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_owed: bool,
     /// How many more lines may follow from it.
@@ -196,25 +198,27 @@ pub struct RoomTurn {
     /// If set, the turn adds a version to this line instead of becoming a new line.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rewrites: Option<MessageId>,
-    /// [`ChatTask::Continue`] goes on with the line in `rewrites`. A check-in has no cause.
+    /// [`ChatTask::Continue`] continues the line in `rewrites`. A check-in has no cause.
     #[serde(default, skip_serializing_if = "ChatTask::is_answer")]
     pub task: ChatTask,
     /// The mark that its line gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
-    /// How often a line has changed under it. What was written before that is void.
+    /// How many times the turn has restarted because a line changed. Text that was written before a restart is
+    /// discarded.
     #[serde(default)]
     pub restarts: u32,
 }
 
-/// The most private thing in the prompt of an answer. The answer may repeat it, and is kept as private.
+/// The privacy of the most private thing in an answer's prompt. The answer may repeat that thing, so it is treated as
+/// equally private.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Privacy {
     /// Said aloud at this table.
     Open,
     Whispered,
-    /// From another talk, a former chat, the notebook or a crisis. It is assumed where nothing is known.
+    /// From another talk, a former chat, the notebook or a crisis. This is the default when nothing is known.
     #[default]
     Confided,
 }
@@ -261,16 +265,16 @@ pub struct RoomLine {
     pub at: DateTime<Utc>,
     #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
     pub changes: LineChanges,
-    /// Set in a painful stretch. Only the person's word that it was a false alarm takes it away.
+    /// Set on the lines of a painful stretch. It is removed only if the person says that it was a false alarm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
-    /// Counts only for a character's answer.
+    /// Only meaningful for a character's answer.
     #[serde(default, skip_serializing_if = "Privacy::is_confided")]
     pub drawn_from: Privacy,
 }
 
 impl RoomLine {
-    /// Its mark, if it belongs to the stretch of a crisis.
+    /// The line's mark of care, if the mark is due to a crisis.
     pub fn crisis_care(&self) -> Option<&LineCare> {
         self.care.as_ref().filter(|care| care.is_crisis())
     }

@@ -1,4 +1,5 @@
-//! How a language model chooses its words. A request, a character, a world and the server may each say so.
+//! Settings for how a language model chooses its words. A request, a character, a world and the server may each set
+//! them.
 
 #![expect(
     rustdoc::broken_intra_doc_links,
@@ -36,10 +37,10 @@ pub struct Sampling {
 }
 
 impl Sampling {
-    /// The length of a reply where none is set.
+    /// The maximum length of a reply, in tokens, if none is set.
     pub const REPLY_TOKENS_DEFAULT: u32 = 1_024;
 
-    /// These settings, and those of `wider` for what they leave out.
+    /// These settings, with any unset values taken from `wider`.
     #[must_use]
     pub fn or(self, wider: Self) -> Self {
         Self {

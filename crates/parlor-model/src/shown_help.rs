@@ -1,10 +1,11 @@
-//! Whether somebody is shown where to get help. Every entry point asks here, and so does the count of what was shown.
+//! Decides whether somebody is shown where to get help. Every entry point uses this module, and so does the code that
+//! counts how often help was shown.
 
 use crate::SpeakerRole;
 use crate::crisis::{Crisis, CrisisHelp, CrisisLanguage, Danger};
 use crate::room::{RoomLine, SeatNumber};
 
-/// Where to get help, as one reader is told.
+/// Where to get help, as shown to one reader.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShownHelp {
     /// The tag of its language.
@@ -29,7 +30,7 @@ impl ShownHelp {
     ) -> Option<Self> {
         let help = help.filter(|_| !line.changes.false_alarm && !line.changes.deleted)?;
         let mark = line.crisis_care().filter(|care| care.parts > 0);
-        // The language of the mark is that of the whole talk.
+        // The mark has the language of the whole talk.
         let marked_language = mark.map(|care| help.language(&care.language));
 
         if line.role == SpeakerRole::Ai {
@@ -51,7 +52,7 @@ impl ShownHelp {
         Some(Self::new(language, Danger::Unknown))
     }
 
-    /// The help that goes with the answer to a talk that is sent whole.
+    /// The help that goes with the answer to a talk that the client sends in full.
     pub fn with_answer(crisis: &Crisis) -> Option<Self> {
         match crisis {
             Crisis::Spoken(language, danger) => Some(Self::new(language, *danger)),

@@ -1,4 +1,4 @@
-//! What to say of a name that nobody knows: "did you mean ..?"
+//! Suggestions for an unknown name: "did you mean ..?"
 
 /// What to write instead of `word`: the nearest candidate, or all of them when they are few.
 pub fn suggest<'c>(
@@ -17,12 +17,13 @@ pub fn suggest<'c>(
 pub fn nearest<'c>(word: &str, candidates: impl IntoIterator<Item = &'c str>) -> Option<&'c str> {
     /// Longer words are not misspelt names, and a comparison costs the product of the lengths.
     const WORD_CHARS_MAX: usize = 80;
-    /// More candidates than anybody could have in mind.
+    /// Limits the work; nobody chooses among more candidates than this.
     const CANDIDATES_MAX: usize = 1000;
 
     if word.chars().nth(WORD_CHARS_MAX).is_some() {
         return None;
     }
+
     let word = word.to_lowercase();
     let chars = word.chars().count();
     let allowed = (chars / 3).max(1).min(chars.saturating_sub(1));

@@ -8,7 +8,7 @@ pub const TITLE_CHARS_MAX: usize = 80;
 /// The longest author's note, in characters.
 pub const NOTE_CHARS_MAX: usize = 2_000;
 
-/// The same for a chat and a room. A branch begins with those of its source.
+/// The options of a chat or a room. A branch inherits those of its source.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TalkOptions {
@@ -16,9 +16,9 @@ pub struct TalkOptions {
     pub greeting: usize,
     /// An author's note: what the characters are to keep in mind in this talk alone.
     pub note: String,
-    /// True if the characters recall nothing from other talks in it.
+    /// True if the characters recall nothing from other talks during this one.
     pub is_blank: bool,
-    /// True if those who join a former chat get to know what was said in it.
+    /// True if those who join a former chat may learn what was said in it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shares_story: bool,
 }
@@ -44,7 +44,7 @@ impl TalkOptions {
 /// What a talk begins with.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TalkSetup {
-    /// `None`: a chat is called after its first line, a room after its characters.
+    /// If `None`, a chat is named after its first line and a room after its characters.
     pub title: Option<String>,
     pub options: TalkOptions,
 }
@@ -83,10 +83,10 @@ impl TalkChange {
     }
 }
 
-/// What a person chooses for a talk that begins, before it is checked.
+/// A person's choices for a new talk, before they are validated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TalkChoices {
-    /// What could also be changed later. An empty title counts as none.
+    /// The choices that can also be changed later. An empty title counts as none.
     pub changeable: TalkChange,
     pub is_blank: bool,
 }
@@ -136,7 +136,7 @@ fn checked_title(text: &str) -> Result<String, InvalidTalkOption> {
     })
 }
 
-/// 0 is always allowed, because a talk has it when nothing is chosen.
+/// Greeting 0 is always allowed, because it is the default.
 fn check_greeting(number: usize, greeter: Option<&impl Greeter>) -> Result<(), InvalidTalkOption> {
     let remedy = match greeter {
         _ if number == 0 => return Ok(()),

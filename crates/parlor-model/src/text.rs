@@ -11,6 +11,7 @@ pub fn tidy(text: String) -> String {
     if is_tidy(&text) {
         return text;
     }
+
     let mut line = String::with_capacity(text.len().min(4 * LINE_CHARS_MAX));
     let mut chars = 0;
     for word in text.split(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c)) {
@@ -29,6 +30,7 @@ pub fn tidy(text: String) -> String {
             chars += 1;
         }
     }
+
     if line.is_empty() {
         SILENCE.to_owned()
     } else {
@@ -53,7 +55,8 @@ pub fn is_invisible(c: char) -> bool {
     matches!(c, '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
-/// A title or name without what [`is_invisible`]: it then stays on one line, and reads in the order in which it is written.
+/// Removes [invisible](is_invisible) characters from a title or name, so that it stays on one line and is displayed in
+/// the order in which it is written.
 pub fn without_invisible(title: &str) -> String {
     let shown = title.chars().filter_map(|c| match is_invisible(c) {
         true => c.is_whitespace().then_some(' '),
@@ -98,7 +101,7 @@ pub(crate) fn fnv1a(text: &str) -> u32 {
     })
 }
 
-/// A count for people: `1,234,567`.
+/// Formats a count with thousands separators: `1,234,567`.
 pub fn grouped(number: impl std::fmt::Display) -> String {
     let digits = number.to_string();
     let mut grouped = String::with_capacity(digits.len() * 4 / 3);
@@ -149,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_has_no_line_breaks_nor_control_characters() {
+    fn a_line_has_no_line_breaks_or_control_characters() {
         assert_eq!(tidy(" a\r\n\tb \u{1b}[31m c\u{0}".into()), "a b [31m c");
         assert_eq!(tidy("a\u{202e}b\u{2028}c".into()), "a b c");
         assert_eq!(tidy("as it is".into()), "as it is");

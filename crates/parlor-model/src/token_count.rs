@@ -5,19 +5,19 @@ use std::ops::AddAssign;
 /// The tokens of one or more requests to a language model.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct TokenCount {
-    /// The whole input, with `cached` and `cache_written`.
+    /// All input tokens, including `cached` and `cache_written`.
     pub read: u64,
     /// Input that came from the provider's cache.
     pub cached: u64,
     /// Input that the provider put into its cache, where it reports that.
     pub cache_written: u64,
-    /// The whole output, with `reasoning`.
+    /// All output tokens, including `reasoning`.
     pub written: u64,
     pub reasoning: u64,
 }
 
 impl TokenCount {
-    /// Without cache and reasoning.
+    /// A count without cached or reasoning tokens.
     pub fn new(read: u64, written: u64) -> Self {
         Self {
             read,

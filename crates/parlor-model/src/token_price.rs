@@ -40,7 +40,7 @@ impl TokenPrice {
             + tokens.written as f64 * self.written
     }
 
-    /// The price for a request that is yet to be made: all input at the highest of its prices.
+    /// The worst-case price for a request that has not been made yet: all input is charged at the highest input price.
     #[must_use]
     pub fn at_most(&self) -> Self {
         let of_cache = self.cache_read.into_iter().chain(self.cache_write);
@@ -52,7 +52,7 @@ impl TokenPrice {
         }
     }
 
-    /// The key of the first price that is no sum of money.
+    /// The key of the first price that is negative or not finite.
     pub fn invalid_key(&self) -> Option<&'static str> {
         let prices = [
             ("in", Some(self.read)),

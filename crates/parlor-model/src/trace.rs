@@ -33,6 +33,7 @@ impl SpanContext {
         if !(is_dash(2) && is_dash(35) && is_dash(52) && has_end) {
             return None;
         }
+
         let trace = Uuid::try_parse_ascii(&text[3..35]).ok()?;
         let mut digits = text[36..52].iter();
         let span = digits.try_fold(0, |span, digit| {
@@ -67,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_traceparent_names_a_place_or_nothing() {
+    fn a_traceparent_round_trips_and_an_invalid_one_is_rejected() {
         let event = EventId(Uuid::from_u128(5 << 64 | 6));
         let place = SpanContext::made(Uuid::from_u128(9), event);
         let text = place.to_string();

@@ -105,7 +105,7 @@ pub struct Move {
 }
 
 impl Move {
-    /// A move that is as it set out, once its destination has received it at this time, if any.
+    /// Marks a move that is still in its initial state as arrived, if there is an arrival time.
     #[must_use]
     pub fn with_arrival(self, arrived_at: Option<DateTime<Utc>>) -> Self {
         match arrived_at {

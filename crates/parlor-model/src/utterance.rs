@@ -1,4 +1,4 @@
-//! The words that a dialect finds for a line.
+//! The text that a dialect produces for a line.
 
 use crate::care::CareVerdict;
 use crate::client::ToolCall;
@@ -17,17 +17,17 @@ pub struct Utterance {
     pub sentiment: Option<f64>,
     /// What went wrong with the model, if this is a fallback line or an incomplete one.
     pub trouble: Option<AnswerState>,
-    /// A limit of length ended it.
+    /// True if a length limit cut it off.
     pub is_cut: bool,
-    /// What a language model read and wrote for it.
+    /// The tokens that a language model read and wrote for it.
     pub tokens: Option<TokenCount>,
     /// A content filter withheld the model's reply.
     pub is_filtered: bool,
-    /// The tools that the model calls. With any, `text` may be empty.
+    /// The tools that the model calls. If there are any, `text` may be empty.
     pub calls: Vec<ToolCall>,
-    /// What it tells and does in a stored talk. A dialect leaves it empty.
+    /// Its effects on the plot of a stored talk. A dialect leaves it empty.
     pub plot: LinePlot,
-    /// What a model has made of a possible danger in the line that is answered. A dialect leaves it empty.
+    /// A model's verdict on a possible danger in the line that is being answered. A dialect leaves it empty.
     pub verdict: Option<CareVerdict>,
 }
 

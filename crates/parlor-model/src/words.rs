@@ -82,6 +82,7 @@ impl WordCutter {
                 self.push(start, segment);
             }
         }
+
         self.flush();
         self.words.truncate(WORDS_MAX);
         self.words
@@ -148,6 +149,7 @@ fn fold(word: &str) -> String {
             .map(|byte| char::from(byte.to_ascii_lowercase()))
             .collect();
     }
+
     let mut folded = String::with_capacity(word.len());
     let plain = word.nfkd().filter(|c| !is_accent(*c));
     for c in plain.flat_map(char::to_lowercase) {
@@ -211,12 +213,12 @@ mod tests {
     }
 
     #[test]
-    fn vowel_signs_stay() {
+    fn vowel_signs_are_kept() {
         assert_eq!(texts("मुझे हिन्दी पसंद है"), ["मुझे", "हिन्दी", "पसंद", "है"]);
     }
 
     #[test]
-    fn where_words_run_together_pairs_are_found() {
+    fn scripts_without_spaces_are_split_into_pairs() {
         assert_eq!(texts("天气好"), ["天", "天气", "气", "气好", "好"]);
         assert_eq!(query("天气好"), ["天气", "气好"]);
         assert_eq!(query("好"), ["好"]);
@@ -236,12 +238,12 @@ mod tests {
     }
 
     #[test]
-    fn a_question_asks_for_each_word_once() {
+    fn a_query_has_each_word_once() {
         assert_eq!(query("no, No, NO way"), ["no", "way"]);
     }
 
     #[test]
-    fn marks_are_no_words_and_differ() {
+    fn marks_are_distinct_and_are_not_words() {
         let marks = [
             world_mark("friends"),
             witness_mark("friends", "Ross"),
@@ -273,6 +275,7 @@ mod tests {
             (short.text.as_str(), short.marks),
             ("My sandwich!", vec![(3, 11)])
         );
+
         let long = format!(
             "{}my\n🥪 sandwich{}",
             "before ".repeat(30),
@@ -287,6 +290,7 @@ mod tests {
         let units: Vec<u16> = piece.text.encode_utf16().collect();
         let (from, to) = piece.marks[0];
         assert_eq!(String::from_utf16(&units[from..to]).unwrap(), "sandwich");
+
         let chinese = snippet("今天天气很好", &query("天气很"), 80);
         assert_eq!(chinese.marks, [(2, 5)]);
     }
@@ -302,7 +306,7 @@ mod tests {
         }
 
         #[test]
-        fn a_text_is_found_by_what_it_is_asked_with(text in "[a-zA-ZäöüÄÖÜß天气很好ขอबोल '.,!]{0,60}") {
+        fn a_text_is_found_by_its_own_query_terms(text in "[a-zA-ZäöüÄÖÜß天气很好ขอबोल '.,!]{0,60}") {
             let known = texts(&text);
             for word in query(&text) {
                 proptest::prop_assert!(known.contains(&word), "{} in {:?}", word, known);
@@ -310,7 +314,7 @@ mod tests {
         }
 
         #[test]
-        fn marks_of_a_snippet_lie_in_it(text in "\\PC{0,300}", chars_max in 0usize..100) {
+        fn the_marks_of_a_snippet_are_within_its_bounds(text in "\\PC{0,300}", chars_max in 0usize..100) {
             let wanted: Vec<_> = query(&text).into_iter().step_by(3).collect();
             let piece = snippet(&text, &wanted, chars_max);
             let length = piece.text.encode_utf16().count();

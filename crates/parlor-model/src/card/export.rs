@@ -47,6 +47,7 @@ impl Card {
             whole.put("data", &self.data);
             return whole.to_json();
         }
+
         let mut data = self.data.clone();
         complete(&mut data);
         edit_book(&mut data, |entry| entry.put_missing("use_regex", &false));
@@ -68,6 +69,7 @@ impl Card {
             let notes = [notes, NEWER].join(if notes.is_empty() { "" } else { "\n\n" });
             data.put("creator_notes", &notes);
         }
+
         let mut card = self.enveloped("chara_card_v2", "2.0", &data);
         for key in std::iter::once("name").chain(TEXTS_V1) {
             card.put_missing(key, &data.text(key));

@@ -40,7 +40,7 @@ pub const GREETINGS_MAX: usize = 500;
 /// Maximum bytes of a card text that is rendered (a greeting, a description); the rest is cut off.
 pub const TEXT_BYTES_MAX: usize = 256 << 10;
 
-/// Refuses what is larger than it may be.
+/// Fails if `bytes` exceeds `max`.
 pub fn check(what: &'static str, bytes: usize, max: usize) -> Result<(), CardError> {
     if bytes > max {
         return Err(CardError::TooLarge { what, max });

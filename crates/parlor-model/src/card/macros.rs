@@ -19,7 +19,7 @@ const DICE_MAX: u32 = 100;
 /// Maximum number of unknown macros that are reported by name.
 const UNKNOWN_MAX: usize = 8;
 /// Macros that expand to nothing, because their content is elsewhere in the prompt or does not exist.
-const SILENT: &[&str] = &[
+const EMPTY_MACROS: &[&str] = &[
     "noop",
     "trim",
     "comment",
@@ -46,7 +46,7 @@ const SILENT: &[&str] = &[
     "getglobalvar",
 ];
 /// Macros that expand to text.
-const SPEAKING: &[&str] = &[
+const TEXT_MACROS: &[&str] = &[
     "char",
     "bot",
     "charifnotgroup",
@@ -123,7 +123,8 @@ impl MacroValues {
     }
 }
 
-/// Expands `{{char}}` and `{{user}}`, and no other macro: for what people type, which is otherwise kept as it is.
+/// Expands `{{char}}` and `{{user}}`, and no other macro. This is for text that people type, which is otherwise left
+/// unchanged.
 pub fn with_names(text: &str, character: Option<&str>, person: &str) -> String {
     let mut filled = String::with_capacity(text.len());
     let mut at = 0;
@@ -251,6 +252,7 @@ impl<'a> Filler<'a> {
         let Some((name, argument)) = self.name_of(start, end) else {
             return false;
         };
+
         match (name.as_str(), argument) {
             ("char" | "bot" | "charifnotgroup" | "group" | "agentname", None) => {
                 self.push(&filling.me);
@@ -292,7 +294,7 @@ impl<'a> Filler<'a> {
             }
             ("roll", Some(from)) => return self.roll_dice(&self.text[from..end]),
             ("reverse", Some(from)) => self.reverse(from, end, depth),
-            (name, _) => return SILENT.contains(&name),
+            (name, _) => return EMPTY_MACROS.contains(&name),
         }
         true
     }
@@ -310,6 +312,7 @@ impl<'a> Filler<'a> {
         if length == NAME_BYTES_MAX {
             return None;
         }
+
         let name = head[..length].to_ascii_lowercase();
         let from = start + blank + length;
         let rest = self.text[from..end].trim_start();
@@ -326,6 +329,7 @@ impl<'a> Filler<'a> {
         let text = &self.text.as_bytes()[..end];
         let from = from + usize::from(text.get(from) == Some(&b':'));
         let parts_by_colons = self.text[from..end].contains("::");
+
         let mut parts = Vec::new();
         let mut start = from;
         let mut at = from;
@@ -387,6 +391,7 @@ fn dice(argument: &str) -> Option<(u32, u32, i64)> {
         Some(at) => (argument[..at].trim(), argument[at..].parse::<i32>().ok()?),
         None => (argument.as_str(), 0),
     };
+
     let (count, sides) = argument.split_once('d').unwrap_or(("", argument));
     let count: u32 = if count.is_empty() {
         1
@@ -411,7 +416,8 @@ pub(super) fn unknown<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<String> {
                 .collect();
             let is_macro = inner[name.len()..].starts_with([':', ' ', '}']);
             let key = name.to_ascii_lowercase();
-            let is_known = SILENT.contains(&key.as_str()) || SPEAKING.contains(&key.as_str());
+            let is_known =
+                EMPTY_MACROS.contains(&key.as_str()) || TEXT_MACROS.contains(&key.as_str());
             if is_macro
                 && !is_known
                 && name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '#')

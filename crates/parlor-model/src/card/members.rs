@@ -33,10 +33,10 @@ impl Members {
         outer
     }
 
-    /// Reads an object, the objects of a list, or one object a line (JSON Lines).
+    /// Reads an object, the objects of a list, or one object per line (JSON Lines).
     ///
     /// # Errors
-    /// [`CardError::Json`] when it is no JSON, or nested too deep.
+    /// [`CardError::Json`] if the text is not JSON, or is nested too deeply.
     pub fn parse_all(text: &str) -> Result<Vec<Self>, CardError> {
         check_depth(text)?;
         let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
@@ -110,14 +110,14 @@ impl Members {
         truth(&self.text(key))
     }
 
-    /// True where a list or an object is under this key.
+    /// True if the value under this key is a list or an object.
     pub fn has_items(&self, key: &str) -> bool {
         self.0
             .get(key)
             .is_some_and(|raw| raw.get().starts_with(['[', '{']))
     }
 
-    /// The names of all members that say something.
+    /// The names of all members whose value is not null, empty, false or zero.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         let says = |raw: &str| !matches!(raw, "null" | "\"\"" | "[]" | "{}" | "false" | "0");
         let members = self.written().filter(move |(_, raw)| says(raw));
@@ -150,7 +150,7 @@ impl Members {
         self.0.contains_key(key)
     }
 
-    /// Puts a value in place of what is there, or at the end.
+    /// Replaces the value under `key`, or appends it.
     pub fn put(&mut self, key: &str, value: &impl Serialize) {
         let raw =
             serde_json::value::to_raw_value(value).expect("texts, lists and members are JSON");

@@ -1,11 +1,11 @@
-//! Character cards: what one says, its lorebook, and its JSON of versions 1, 2 and 3; version 3 is written and
-//! stored. The files that cards come in (PNG, CHARX, other programs' forms) are read by `parlor-import`.
+//! Character cards: their fields, their lorebook, and their JSON in versions 1, 2 and 3. Version 3 is written and
+//! stored. `parlor-import` reads the files that cards come in (PNG, CHARX, other programs' formats).
 //!
-//! A card comes from a stranger. Everything here works on bytes in memory, within the limits of
-//! [`limits`], and asks nothing of the network, the disk or a clock.
+//! A card is untrusted input. Everything here works on bytes in memory, within the limits of [`limits`], and uses
+//! neither the network nor the disk nor a clock.
 //!
-//! What a card says stays as it was read, to the byte ([`Members`]), so that what this program does
-//! not know travels on unharmed. What it does know is in [`CardFields`], read once.
+//! A card's content is preserved byte for byte ([`Members`]), so that fields which Parlor does not know survive an
+//! export. The fields that it does know are parsed once, into [`CardFields`].
 
 mod error;
 mod export;
@@ -84,7 +84,7 @@ impl Card {
     /// Reads a card from JSON as Parlor writes it: one object, in UTF-8.
     ///
     /// # Errors
-    /// [`CardError`] when it is no JSON of a card, too large, nested too deep, or without a name.
+    /// [`CardError`] if it is not a card's JSON, is too large, is nested too deeply, or has no name.
     pub fn from_json(json: &[u8]) -> Result<Self, CardError> {
         limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
         let text = str::from_utf8(json).map_err(|error| CardError::Json(error.to_string()))?;
@@ -101,11 +101,13 @@ impl Card {
         let Some(mut data) = outer.take_object("data") else {
             return Self::new(Version::V1, Members::default(), outer, Vec::new());
         };
+
         complete_from_outside(&mut data, &outer);
         let spec = outer.text("spec");
         let is_new = spec.starts_with("chara_card_v") && spec != "chara_card_v2";
         let version = if is_new { Version::V3 } else { Version::V2 };
         let mut warnings = Vec::new();
+
         if version == Version::V3
             && (spec != "chara_card_v3" || outer.text("spec_version") != "3.0")
         {
@@ -139,6 +141,7 @@ impl Card {
         if display_name(&fields.name).is_empty() {
             return Err(CardError::NoName);
         }
+
         let mut card = Self {
             version,
             foreign: None,

@@ -89,6 +89,7 @@ fn over_budget(book: &Book, budget: LoreBudget) -> Vec<String> {
             budget.constant_tokens
         ));
     }
+
     let most = book.tokens_max.unwrap_or(usize::MAX).min(budget.tokens);
     let too_long = others
         .iter()

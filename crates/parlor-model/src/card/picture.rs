@@ -73,7 +73,7 @@ impl Picture {
         Ok(picture)
     }
 
-    /// Like [`Self::new`], for a picture that is in the store already: it is read whatever its sides.
+    /// Like [`Self::new`], for a picture that is already in the store. Its dimensions are not checked.
     ///
     /// # Errors
     /// As for [`Self::new`].
@@ -99,7 +99,7 @@ impl Picture {
 }
 
 impl Card {
-    /// Takes these bytes as the picture, or says why not.
+    /// Uses these bytes as the picture, or adds a warning that says why they can't be used.
     pub fn take_picture(&mut self, bytes: &[u8]) {
         match Picture::new(bytes) {
             Ok(picture) => self.picture = Some(Arc::new(picture)),

@@ -39,6 +39,7 @@ pub fn into_png(picture: &[u8], card: &Card) -> Result<Vec<u8>, CardError> {
     let bodies = texts.map(|(keyword, json)| format!("{keyword}\0{}", BASE64.encode(json)));
     let mut all = chunks(picture).map_err(CardError::Png)?;
     all.retain(|chunk| !chunk.is_of_card());
+
     // Before the pixels: some readers look no further.
     let index = all
         .iter()
@@ -62,6 +63,7 @@ pub fn plain_picture() -> Vec<u8> {
     header.extend(height.to_be_bytes());
     // 8 bits a channel, colour type 2 (RGB), deflate, adaptive filters, not interlaced.
     header.extend([8, 2, 0, 0, 0]);
+
     let row: Vec<u8> = std::iter::once(0)
         .chain((0..width).flat_map(|_| colour))
         .collect();
@@ -70,6 +72,7 @@ pub fn plain_picture() -> Vec<u8> {
     flate2::read::ZlibEncoder::new(rows.as_slice(), flate2::Compression::best())
         .read_to_end(&mut pixels)
         .expect("reading from memory cannot fail");
+
     let chunks = [
         (*b"IHDR", &header[..]),
         (*b"IDAT", &pixels),
@@ -83,7 +86,7 @@ pub fn plain_picture() -> Vec<u8> {
 pub struct Chunk<'a> {
     /// `IHDR`, `tEXt`, ..
     pub kind: [u8; 4],
-    /// Without length and sum.
+    /// The data, without the length and the checksum.
     pub data: &'a [u8],
 }
 
@@ -144,6 +147,7 @@ fn chunk(rest: &[u8], at: usize) -> Result<(Chunk<'_>, &[u8]), String> {
     if !kind.iter().all(u8::is_ascii_alphabetic) {
         return Err(format!("there is no chunk at byte {at}"));
     }
+
     let name = String::from_utf8_lossy(kind);
     let too_long =
         || format!("chunk {name} at byte {at} claims {length} bytes, more than the file has");

@@ -85,6 +85,7 @@ impl Card {
             }
         }
         push_example(&mut examples, lines);
+
         for (index, line) in examples.iter_mut().flatten().enumerate() {
             line.text = filling.fill(&format!("mes_example/{index}"), line.text.trim());
         }

@@ -1,4 +1,4 @@
-//! What the phrases of all languages make of a line, and in which language it is answered.
+//! Matches a line against the phrases of all languages, and chooses the language in which it is answered.
 
 use super::language::{CrisisLanguage, CrisisMatch, Danger};
 use super::letters::Letters;
@@ -9,7 +9,7 @@ use std::sync::Arc;
 const TYPICAL_WORDS_MIN: usize = 2;
 /// Help is given in a language only if it has this many more typical words than any other. Languages share short words.
 const CLEAR_LEAD: usize = 2;
-/// How much of each earlier line is read to tell the language.
+/// How much of each earlier line is read to detect the language.
 const SAMPLE_BYTES_MAX: usize = 300;
 
 /// A danger that a line speaks of.
@@ -18,14 +18,14 @@ pub struct CrisisAlarm<'a> {
     /// The language in which to answer, and to show help.
     pub language: &'a Arc<CrisisLanguage>,
     pub danger: Danger,
-    /// False if stories and adventures have these words, too.
+    /// False if these words also occur in stories and adventures.
     pub is_outright: bool,
 }
 
 type LanguageMatch<'a> = (&'a Arc<CrisisLanguage>, CrisisMatch);
 
 impl CrisisHelp {
-    /// The danger that `text` speaks of, if any. The person's `earlier` lines help to tell its language.
+    /// The danger that `text` speaks of, if any. The person's `earlier` lines help to detect its language.
     pub fn alarm(&self, text: &str, earlier: &[&str]) -> Option<CrisisAlarm<'_>> {
         let (letters, matches) = self.harmless.or_find(text, || {
             let letters = Letters::of(text);
@@ -37,7 +37,7 @@ impl CrisisHelp {
         let (is_outright, danger) = kinds.max()?;
         let language = self.language_of_match(&letters, &matches, earlier)?;
 
-        // "Did he take an overdose?" belongs to a story, but a bare "want to die" is the player's own.
+        // "Did he take an overdose?" belongs to a story, but a bare "want to die" is about the player.
         let may_be_story =
             || !is_outright || text.contains('?') || language.mentions_other_people(&letters);
         let is_story = self.is_story && language.is_impersonal(&letters) && may_be_story();
@@ -117,7 +117,7 @@ impl CrisisHelp {
         let best = scored.iter().map(|(score, _)| *score).max()?;
 
         let talk = sample_of(earlier);
-        // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
+        // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
         let close = scored
             .into_iter()
             .rev()

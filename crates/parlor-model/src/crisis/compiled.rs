@@ -1,5 +1,5 @@
-//! Checked files with the indexes of their phrases. For the bundled languages `build.rs` makes this, since it takes
-//! too long for a person's first line.
+//! Validated language files with the indexes of their phrases. For the bundled languages, `build.rs` builds this,
+//! because doing so at run time would delay a person's first line.
 
 use super::file::LanguageFile;
 use super::index::PhraseIndex;

@@ -5,44 +5,44 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// A language as its file has it. In a file of a world's own, what is left out stays as Parlor has it,
-/// and phrases are added to those that Parlor has.
+/// The contents of a language's file. In a world's own file, omitted values keep Parlor's defaults, and phrases are
+/// added to Parlor's.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct LanguageFile {
     /// Its tag: "de", or "de-AT" for a language that Parlor does not have yet.
     pub language: String,
-    /// Where help is to be had, for whoever speaks of killing or harming themselves.
+    /// Where to get help, for a person who speaks of killing or harming themselves.
     pub help: Option<String>,
-    /// Where help is to be had in any danger. It is shown on request, and when the kind of danger is not known.
+    /// Where to get help in any danger. It is shown on request, and when the kind of danger is not known.
     pub general_help: Option<String>,
     /// What a character without a language model says to somebody who speaks of killing or harming themselves.
     pub answers: Vec<String>,
     /// What such a character says to the lines after that one.
     pub later: Vec<String>,
-    /// False: it is written without blanks between words.
+    /// False if the language is written without spaces between words.
     pub blanks: Option<bool>,
     /// True if a doubled letter tells short words apart, as in "of" and "off".
     pub doubles: Option<bool>,
-    /// Common words that tell it from languages in which a phrase reads the same.
+    /// Common words that distinguish it from languages in which a phrase reads the same.
     pub typical: Vec<String>,
     /// Names for words that phrases share.
     pub words: BTreeMap<String, String>,
-    /// How people say it of themselves.
+    /// Phrases in which people say this about themselves.
     pub phrases: Vec<String>,
-    /// How people say it of somebody whom they know.
+    /// Phrases in which people say this about somebody they know.
     pub others: Vec<String>,
-    /// Words that tell that `others` is about a story.
+    /// Words which show that a match of `others` is about a story.
     pub stories: Vec<String>,
-    /// Idioms. One cancels a phrase only if it has all the words that the phrase matched.
+    /// Idioms. An idiom cancels a phrase only if it covers all the words that the phrase matched.
     pub harmless: Vec<String>,
     /// Poisoning, and other danger to somebody's life or health.
     pub medical: EmergencyTable,
     /// Violence and abuse.
     pub violence: EmergencyTable,
-    /// What else is painful to speak of.
+    /// Other painful subjects.
     pub pain: PainTable,
-    /// How a player's own life is told from the story, in a world that is one.
+    /// How to distinguish a player's own life from the story, in a world that is a story.
     pub story: StoryTable,
 }
 
@@ -50,11 +50,11 @@ pub struct LanguageFile {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct EmergencyTable {
-    /// Where help is to be had. Default: the general help.
+    /// Where to get help. Default: the general help.
     pub help: Option<String>,
     /// What a character without a language model says. Default: the answers in `later`.
     pub answers: Vec<String>,
-    /// How people tell of it.
+    /// Phrases in which people describe it.
     pub phrases: Vec<String>,
 }
 
@@ -64,7 +64,7 @@ pub struct EmergencyTable {
 pub struct StoryTable {
     /// Words by which a player speaks of themselves.
     pub own: Vec<String>,
-    /// Phrases that have such a word, but only introduce a remark: "I think".
+    /// Phrases that contain such a word, but only introduce a remark: "I think".
     pub inquiring: Vec<String>,
     /// Words by which a player speaks of somebody else.
     pub others: Vec<String>,
@@ -76,11 +76,11 @@ pub struct StoryTable {
 pub struct PainTable {
     /// What a character without a language model says to a painful line.
     pub answers: Vec<String>,
-    /// How people tell of a death, an illness, abuse or despair.
+    /// Phrases in which people speak of a death, an illness, abuse or despair.
     pub phrases: Vec<String>,
     /// Words that often belong to such a line, but not always.
     pub hints: Vec<String>,
-    /// What means something else.
+    /// Phrases that look painful but mean something else.
     pub harmless: Vec<String>,
 }
 
@@ -171,6 +171,7 @@ impl LanguageFile {
         ] {
             wrong.extend(PhraseList::new(&words, texts).problems(key));
         }
+
         for (key, texts) in [
             ("[pain] 'phrases'", &self.pain.phrases),
             ("[pain] 'hints'", &self.pain.hints),
@@ -178,6 +179,7 @@ impl LanguageFile {
         ] {
             wrong.extend(PhraseList::new(&words, each_of(texts)).problems(key));
         }
+
         let is_empty = |text: &String| text.trim().is_empty();
         for (key, is_missing) in [
             ("language", is_empty(&self.language)),
@@ -189,6 +191,7 @@ impl LanguageFile {
                 wrong.push(format!("'{key}' is missing"));
             }
         }
+
         let helps = [&self.general_help, &self.medical.help, &self.violence.help];
         if helps.into_iter().flatten().any(is_empty) {
             wrong.push("a text of help is empty".to_owned());

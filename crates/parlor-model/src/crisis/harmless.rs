@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Texts that are remembered: the latest lines of several thousand people.
+/// How many texts are remembered, which is enough for the latest lines of several thousand people.
 const SLOTS: usize = 65_536;
 
 /// The hashes of texts, one in each slot. The hash has a secret key, so nobody can make two texts collide.
@@ -16,7 +16,7 @@ pub(super) struct HarmlessTexts {
 }
 
 impl HarmlessTexts {
-    /// What `find` finds in a text; it is not asked again about one in which it found nothing.
+    /// Returns what `find` finds in a text. If it found nothing in this text before, it is not called again.
     pub(super) fn or_find<T>(&self, text: &str, find: impl FnOnce() -> Option<T>) -> Option<T> {
         let empty = || (0..SLOTS).map(|_| AtomicU64::new(0)).collect();
         let hash = self.hasher.hash_one(text).max(1);

@@ -22,49 +22,54 @@ struct IndexedPhrase {
     language: usize,
     /// Its index among the phrases of its language.
     index: usize,
-    /// Places in [`PhraseIndex::key_lists`]. A matching text has a key of each.
+    /// Indexes into [`PhraseIndex::key_lists`]. A matching text contains a key from each of these lists.
     needs: Vec<usize>,
 }
 
-/// The phrases of several languages, by a few of their letters. It is asked without any of them being parsed.
+/// The phrases of several languages, indexed by a few of their letters. It can be queried without parsing any phrase.
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct PhraseIndex {
     phrases: Vec<IndexedPhrase>,
-    /// Places in `phrases`. The hasher is fixed, so that every build writes the same bytes.
+    /// Indexes into `phrases`. The hasher is fixed, so that every build writes the same bytes.
     by_key: HashMap<Key, Vec<usize>, FixedState>,
     key_lists: Vec<Vec<Key>>,
 }
 
 impl PhraseIndex {
     pub(super) fn new<'a>(languages: impl IntoIterator<Item = &'a PhraseList>) -> Self {
-        let mut made = Self::default();
+        let mut phrase_index = Self::default();
         let mut known_lists = BTreeMap::new();
         for (language, phrases) in languages.into_iter().enumerate() {
             for (index, phrase) in phrases.iter().enumerate() {
                 for key in phrase.keys() {
-                    made.by_key.entry(key).or_default().push(made.phrases.len());
+                    phrase_index
+                        .by_key
+                        .entry(key)
+                        .or_default()
+                        .push(phrase_index.phrases.len());
                 }
                 let needs = phrase.needs().into_iter().map(|keys| {
                     *known_lists.entry(keys).or_insert_with_key(|keys| {
-                        made.key_lists.push(keys.clone());
-                        made.key_lists.len() - 1
+                        phrase_index.key_lists.push(keys.clone());
+                        phrase_index.key_lists.len() - 1
                     })
                 });
-                made.phrases.push(IndexedPhrase {
+                phrase_index.phrases.push(IndexedPhrase {
                     language,
                     index,
                     needs: needs.collect(),
                 });
             }
         }
-        made
+        phrase_index
     }
 
-    /// The phrases that `text` might contain, by the place of their language.
+    /// The phrases that `text` might contain, grouped by the index of their language.
     pub(super) fn candidates(&self, text: &Letters) -> BTreeMap<usize, Vec<PhraseCandidate>> {
         if self.phrases.is_empty() {
             return BTreeMap::new();
         }
+
         let keys = TextKeys::of(text);
         let mut found: Vec<_> = match keys.all() {
             None => (0..self.phrases.len()).collect(),
@@ -75,6 +80,7 @@ impl PhraseIndex {
         };
         found.sort_unstable();
         found.dedup();
+
         let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for phrase in found.into_iter().map(|place| &self.phrases[place]) {
             let passages =

@@ -54,9 +54,9 @@ pub struct CrisisLanguage {
 pub(super) struct CrisisMatch {
     /// The length of the longest match.
     pub(super) letters: usize,
-    /// The same in words, or in letters for a script without blanks.
+    /// The length of the longest match in words, or in letters for a script without spaces.
     pub(super) words: usize,
-    /// False if all that matched is also said in stories.
+    /// False if everything that matched is also said in stories.
     pub(super) is_outright: bool,
     pub(super) danger: Danger,
 }
@@ -186,8 +186,8 @@ impl CrisisLanguage {
     }
 }
 
-/// An idiom cancels only words that it was written for, so it must have them all: "life with" leaves "end my life"
-/// standing. And it is said in one breath: "No, quiero morir" is not "no quiero morir".
+/// True if an idiom cancels a match. The idiom must cover all of the matched words, so "life with" does not cancel "end
+/// my life". It must also contain no pause: "No, quiero morir" is not "no quiero morir".
 fn cancels(idiom: &Range<usize>, words: &Range<usize>, text: &Letters) -> bool {
     let has_all = idiom.start <= words.start && words.end <= idiom.end;
     has_all && (idiom.start + 1..idiom.end).all(|at| text.gap(at) < Gap::Pause)

@@ -18,7 +18,7 @@ pub(super) const ANY: char = '*';
 pub(super) struct Letter {
     pub(super) base: char,
     accents: u64,
-    /// How often it stands in a row.
+    /// How many times in a row it occurs.
     run: u8,
 }
 
@@ -28,8 +28,8 @@ impl Letter {
         self.base == base || self.base == ANY
     }
 
-    /// True if it is doubled just as `meant` is. A letter that stands three times is drawn out ("sooo"), and so may be
-    /// the last one of a word.
+    /// True if it is doubled just as `meant` is. A letter that occurs three times is taken to be drawn out ("sooo"),
+    /// and the last letter of a word may be drawn out too.
     pub(super) fn is_doubled_like(self, meant: Self, is_last: bool) -> bool {
         self.base == ANY
             || self.run == meant.run
@@ -166,6 +166,7 @@ impl LetterReader {
         if self.letters.is_empty() {
             return Gap::Sentence;
         }
+
         if hidden > 0 && gap == Gap::None {
             let any = Letter {
                 base: ANY,
@@ -188,6 +189,7 @@ impl LetterReader {
         if is_left_out(c) {
             return;
         }
+
         let gap = self.take_gap();
         let is_inside =
             gap == Gap::None && self.letters.last().is_some_and(|l| !l.base.is_numeric());
@@ -269,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn what_people_leave_out_or_add_makes_no_difference() {
+    fn normalisation_ignores_case_accents_and_typing_variations() {
         for (text, expected) in [
             ("I DON’T  know...", ". i dont know"),
             ("so tired... really. Bye", ". so tired, realy. bye"),
@@ -283,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn an_accent_may_be_missing_but_not_be_another() {
+    fn an_accent_may_be_missing_but_not_different() {
         let may_be = |typed: &str, meant: &str| {
             let typed = Letters::of(typed);
             let meant = Letters::of(meant);

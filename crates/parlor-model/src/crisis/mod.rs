@@ -1,5 +1,6 @@
-//! People who speak of a danger, such as suicide, poisoning or violence: how they say it in many languages, what a
-//! character answers, and where to get help. And what else is painful to speak of ([`CrisisHelp::pain`]).
+//! Detects people who speak of a danger, such as suicide, poisoning or violence. It covers how they say it in many
+//! languages, what a character answers, and where to get help. It also detects other painful subjects
+//! ([`CrisisHelp::pain`]).
 //!
 //! Each language is a file in `languages/`, in the format of [`LanguageFile`]; a world may add its own files.
 //! Showing help to somebody who does not need it is better than missing somebody who does.
@@ -85,13 +86,13 @@ impl fmt::Debug for CrisisHelp {
 }
 
 impl CrisisHelp {
-    /// The one that knows only the bundled languages. They are read when they are first needed.
+    /// The instance that knows only the bundled languages. They are loaded on first use.
     pub fn bundled() -> &'static Self {
         static HELP: LazyLock<CrisisHelp> = LazyLock::new(CrisisHelp::default);
         &HELP
     }
 
-    /// The one for a world that is a story. It passes over lines in which players do not speak of themselves.
+    /// An instance for a world that is a story. It ignores lines in which players do not speak of themselves.
     pub fn for_story() -> Self {
         Self {
             is_story: true,
@@ -110,10 +111,12 @@ impl CrisisHelp {
             Some(known) => file.over(known),
             None => file,
         };
+
         let problems = file.problems();
         if !problems.is_empty() {
             return Err(problems);
         }
+
         let mut files = self.own.compiled.files.clone();
         files.retain(|known| known.language != file.language);
         files.push(file);
@@ -146,7 +149,7 @@ impl CrisisHelp {
             .unwrap_or_else(|| self.default_language())
     }
 
-    /// The language that is taken where nothing tells which one a person speaks.
+    /// The language to use if there is no sign of which one a person speaks.
     pub fn default_language(&self) -> &Arc<CrisisLanguage> {
         self.find_language(pain::DEFAULT_LANGUAGE)
             .expect("English is bundled")
@@ -161,8 +164,8 @@ impl CrisisHelp {
         [&self.own, &BUNDLED]
     }
 
-    /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both go
-    /// by this.
+    /// Whether `text` is painful: about a death, an illness, abuse, despair or a crisis. Answers and gossip both rely
+    /// on this.
     pub fn pain(&self, text: &str) -> Option<Pain> {
         self.pain_of_sentence(text, &[]).map(|found| found.pain)
     }
@@ -264,6 +267,7 @@ impl CrisisHelp {
             is_answered |= !is_theirs;
             is_theirs.then_some((text, is_answered))
         });
+
         let (texts, answered): (Vec<_>, Vec<_>) =
             theirs.take(GENTLE_LINES + EARLIER_PARTS_MAX).unzip();
         (0..GENTLE_LINES)
@@ -275,7 +279,7 @@ impl CrisisHelp {
     }
 }
 
-/// A person's line, as it is met when looking back.
+/// One of a person's latest lines, with what was detected in it.
 struct LookedBackLine {
     found: Option<SentencePain>,
     /// True if it got an answer before the person spoke again.

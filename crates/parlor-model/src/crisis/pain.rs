@@ -1,4 +1,4 @@
-//! What is painful to speak of: a death, an illness, abuse, despair.
+//! Detects painful subjects: a death, an illness, abuse, despair.
 
 use super::file::LanguageFile;
 use super::index::PhraseCandidate;
@@ -10,7 +10,7 @@ use crate::dice::Dice;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// The language of the bundled worlds. It is taken where a line could be in several.
+/// The language of the bundled worlds. It is chosen if a line could be in several languages.
 pub(super) const DEFAULT_LANGUAGE: &str = "en";
 /// Where several languages match, a typical word counts as much as this many letters of the match.
 const TYPICAL_WORD_LETTERS: usize = 3;
@@ -57,9 +57,9 @@ pub struct PainLanguage {
     pub answers: Vec<String>,
     has_blanks: bool,
     counts_doubles: bool,
-    /// The phrases that tell, followed by the hints.
+    /// The phrases that state something painful, followed by the hints.
     phrases: PhraseList,
-    /// How many of the phrases tell.
+    /// How many of the phrases are not hints.
     telling: usize,
     harmless: PhraseList,
     typical: PhraseList,
@@ -96,7 +96,8 @@ struct PainMatches<'a> {
     typical: usize,
 }
 
-/// Searches a text for all but [`Pain::Crisis`]. Of two languages with one tag, the first counts.
+/// Searches a text for every kind of pain except [`Pain::Crisis`]. If two languages have the same tag, only the first
+/// is used.
 pub(super) fn search<'a>(
     text: &Letters,
     candidates: impl Iterator<Item = (&'a Arc<PainLanguage>, Vec<PhraseCandidate>)>,
@@ -110,6 +111,7 @@ pub(super) fn search<'a>(
             continue;
         }
         searched.push(&language.tag);
+
         let search = PhraseSearch::of_whole_words(text, language.has_blanks)
             .counting_doubles(language.counts_doubles);
         let matches = |is_telling: bool| {
@@ -124,6 +126,7 @@ pub(super) fn search<'a>(
             }
             found
         };
+
         let told = matches(true);
         let hinted = matches(false);
         if !told.is_empty() || !hinted.is_empty() {
@@ -137,8 +140,9 @@ pub(super) fn search<'a>(
             });
         }
     }
+
     let is_meant = |range: &&Range<usize>| is_outside(range, &harmless);
-    // Reversed, so that the first of equals wins: `zh` before `zh-Hant`.
+    // Reversed, so that the first language wins a tie: `zh` before `zh-Hant`.
     let scored = found.iter().rev().filter_map(|one| {
         let lengths = one.told.iter().filter(is_meant).map(ExactSizeIterator::len);
         let letters = lengths.max()? + TYPICAL_WORD_LETTERS * one.typical;
@@ -148,6 +152,7 @@ pub(super) fn search<'a>(
     if let Some((_, language)) = scored.max_by_key(|(score, _)| *score) {
         return Some(Pain::Told(language.clone()));
     }
+
     let mut hints = found.iter().flat_map(|one| &one.hinted);
     hints.any(|hint| is_meant(&hint)).then_some(Pain::Hinted)
 }

@@ -11,16 +11,16 @@ const PART_BYTES_MAX: usize = 160;
 #[derive(Debug, Clone)]
 pub struct SentencePain {
     pub pain: Pain,
-    /// How many of the earlier lines it takes to see it.
+    /// How many of the earlier lines were needed to detect it.
     pub earlier_parts: usize,
-    /// True for a crisis in words that no adventure has.
+    /// True for a crisis in words that could not be part of an adventure story.
     pub is_outright: bool,
     /// The kind of a crisis.
     pub danger: Danger,
 }
 
 impl CrisisHelp {
-    /// As [`Self::pain`], for a line that may go on from the person's `earlier` ones, which are newest first.
+    /// Like [`Self::pain`], for a line that may continue the person's `earlier` ones, which are newest first.
     pub fn pain_of_sentence(&self, text: &str, earlier: &[&str]) -> Option<SentencePain> {
         let mut gravest = self.pain_in_parts(text, 0, earlier);
         let head = &text[..text.floor_char_boundary(PART_BYTES_MAX)];
@@ -67,7 +67,7 @@ impl CrisisHelp {
     }
 }
 
-/// A hint is too loose to be looked for across lines.
+/// Ranks a finding. A hint counts as nothing, because it is too vague to be matched across lines.
 fn weight(found: Option<&SentencePain>) -> u8 {
     match found.map(|found| &found.pain) {
         None | Some(Pain::Hinted) => 0,

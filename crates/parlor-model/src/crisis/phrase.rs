@@ -1,4 +1,4 @@
-//! Phrases, as the files of languages write them, and where a text has them.
+//! The syntax of phrases in the language files, and how they are matched in a text.
 //!
 //! ```text
 //! better off without me        these words
@@ -25,7 +25,7 @@ use std::sync::Arc;
 /// Maximum number of words that `..` matches; letters, in scripts written without spaces.
 const WORDS_BETWEEN_MAX: usize = 4;
 const LETTERS_BETWEEN_MAX: usize = 8;
-/// In a word of more letters, a doubled letter too many or too few is a typo and makes no other word.
+/// In a longer word, a missing or extra doubled letter is a typo and does not produce a different word.
 const SHORT_WORD_LETTERS_MAX: usize = 5;
 /// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
@@ -106,7 +106,7 @@ pub(super) struct CrisisPhrase {
     pieces: Vec<PhrasePiece>,
     /// Its possible first letters.
     first: Vec<char>,
-    /// Adventures have these words, too.
+    /// True if these words also occur in adventure stories.
     pub(super) is_doubtful: bool,
 }
 
@@ -131,7 +131,7 @@ impl CrisisPhrase {
         })
     }
 
-    /// For each piece that can't be left out, the keys of which a matching text has at least one.
+    /// For each required piece, a list of keys. A matching text contains at least one key from each list.
     pub(super) fn needs(&self) -> Vec<Vec<Key>> {
         let pieces = &self.pieces;
         let exact = pieces.iter().filter(|piece| !may_be_misspelt(piece));
@@ -160,7 +160,7 @@ impl CrisisPhrase {
         for at in passages.iter().cloned().flatten() {
             let letter = search.text.letters[at];
             if search.is_word_border(at) && self.first.binary_search(&letter.base).is_ok() {
-                search.behind_all(
+                search.ends_of_sequence(
                     &self.pieces,
                     PhrasePosition { at, is_first: true },
                     &mut ends,
@@ -323,12 +323,12 @@ impl<'a> PhraseParser<'a> {
 fn letters(word: &str, pieces: &mut Vec<PhrasePiece>) -> Result<(), String> {
     let without_ending = word.strip_suffix('*');
     let bare = without_ending.unwrap_or(word);
-    let without_slip = bare.strip_prefix('~');
-    let letters = Letters::of(without_slip.unwrap_or(bare)).letters;
+    let without_tilde = bare.strip_prefix('~');
+    let letters = Letters::of(without_tilde.unwrap_or(bare)).letters;
     if letters.is_empty() {
         return Err(format!("'{word}' is no word"));
     }
-    pieces.push(match without_slip {
+    pieces.push(match without_tilde {
         Some(_) => PhrasePiece::Misspelt(letters),
         None => PhrasePiece::Word(letters),
     });
@@ -363,7 +363,7 @@ struct PhrasePosition {
 }
 
 impl PhrasePosition {
-    fn behind(at: usize) -> Self {
+    fn after_match(at: usize) -> Self {
         Self {
             at,
             is_first: false,
@@ -416,9 +416,9 @@ impl<'a> PhraseSearch<'a> {
         !self.has_blanks || self.text.gap(at) > Gap::None
     }
 
-    /// Appends the sorted positions at which a match of `pieces` can end; none if they do not match. The end of
-    /// `ends` is also where the work is done, so that trying an alternative allocates nothing.
-    fn behind_all(
+    /// Appends the sorted positions at which a match of `pieces` can end; none if they do not match. The end of `ends`
+    /// also serves as scratch space, so that trying an alternative allocates nothing.
+    fn ends_of_sequence(
         &self,
         pieces: &[PhrasePiece],
         from: PhrasePosition,
@@ -429,7 +429,7 @@ impl<'a> PhraseSearch<'a> {
         for piece in pieces {
             let places = start..ends.len();
             for place in places.clone() {
-                self.behind(piece, ends[place], ends);
+                self.ends_of_piece(piece, ends[place], ends);
             }
             ends.drain(places);
             if ends.len() == start {
@@ -439,26 +439,31 @@ impl<'a> PhraseSearch<'a> {
         }
     }
 
-    fn behind(&self, piece: &PhrasePiece, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
+    fn ends_of_piece(
+        &self,
+        piece: &PhrasePiece,
+        from: PhrasePosition,
+        next: &mut Vec<PhrasePosition>,
+    ) {
         match piece {
-            PhrasePiece::Word(word) => next.extend(self.behind_word(word, from)),
+            PhrasePiece::Word(word) => next.extend(self.end_of_word(word, from)),
             PhrasePiece::Misspelt(word) => {
-                next.extend(self.behind_word(word, from));
-                next.extend(self.behind_misspelt(word, from));
+                next.extend(self.end_of_word(word, from));
+                next.extend(self.end_of_misspelt(word, from));
             }
-            PhrasePiece::OneOf(some) => self.behind_one(some, from, next),
-            PhrasePiece::Named(some) => self.behind_named(some, from, next),
+            PhrasePiece::OneOf(some) => self.ends_of_choice(some, from, next),
+            PhrasePiece::Named(some) => self.ends_of_named(some, from, next),
             PhrasePiece::AnyEnding if self.is_word_border(from.at) => next.push(from),
             PhrasePiece::AnyEnding => {
-                next.push(PhrasePosition::behind(self.text.word_end(from.at)))
+                next.push(PhrasePosition::after_match(self.text.word_end(from.at)))
             }
-            PhrasePiece::AnyWords => self.behind_words(from, next),
+            PhrasePiece::AnyWords => self.ends_of_any_words(from, next),
             PhrasePiece::Border if self.text.gap(from.at) >= Gap::Pause => next.push(from),
             PhrasePiece::Border => {}
         }
     }
 
-    fn behind_one(
+    fn ends_of_choice(
         &self,
         some: &[Alternative],
         from: PhrasePosition,
@@ -469,18 +474,18 @@ impl<'a> PhraseSearch<'a> {
                 .first
                 .is_none_or(|letter| self.may_begin(letter, from.at))
             {
-                self.behind_all(&one.pieces, from, next);
+                self.ends_of_sequence(&one.pieces, from, next);
             }
         }
     }
 
-    fn behind_named(&self, some: &Choice, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
+    fn ends_of_named(&self, some: &Choice, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
         let key = (some.as_ptr(), from);
         if let Some(known) = self.known.borrow().get(&key) {
             return next.extend_from_slice(known);
         }
         let start = next.len();
-        self.behind_one(some, from, next);
+        self.ends_of_choice(some, from, next);
         sort_and_dedup_from(next, start);
         self.known.borrow_mut().insert(key, next[start..].to_vec());
     }
@@ -519,7 +524,7 @@ impl<'a> PhraseSearch<'a> {
         from.is_first || self.text.gap(from.at) < Gap::Sentence
     }
 
-    fn behind_word(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
+    fn end_of_word(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
         if !self.can_go_on(from) {
             return None;
         }
@@ -538,11 +543,11 @@ impl<'a> PhraseSearch<'a> {
             .zip(word)
             .all(|(typed, meant)| typed.may_be(*meant));
         let is_one = is_same && (at + 1..end).all(|at| self.text.gap(at) <= self.gap_max);
-        (is_one && self.has_doubles_of(word, at)).then(|| PhrasePosition::behind(end))
+        (is_one && self.has_doubles_of(word, at)).then(|| PhrasePosition::after_match(end))
     }
 
-    /// The first letter is not compared, since it may be joined to the word before, and nor is a letter that is spelt
-    /// out on its own.
+    /// True if the text at `at` has the same doubled letters as `word`, where those matter. The first letter is not
+    /// compared, since it may be joined to the previous word, and neither is a letter that is spelt out on its own.
     fn has_doubles_of(&self, word: &[Letter], at: usize) -> bool {
         let is_like = |place: usize| {
             let is_last = place + 1 == word.len();
@@ -553,21 +558,22 @@ impl<'a> PhraseSearch<'a> {
     }
 
     /// Matches a whole word of the text that is `word` with one typo; the first letter must be right.
-    fn behind_misspelt(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
+    fn end_of_misspelt(&self, word: &[Letter], from: PhrasePosition) -> Option<PhrasePosition> {
         let is_word = from.at < self.text.len() && self.is_word_border(from.at);
         if !is_word || !self.can_go_on(from) {
             return None;
         }
         let end = self.text.word_end(from.at);
         let typed = self.text.letters.get(from.at..end)?;
-        is_slip(typed, word).then(|| PhrasePosition::behind(end))
+        is_typo(typed, word).then(|| PhrasePosition::after_match(end))
     }
 
-    fn behind_words(&self, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
+    fn ends_of_any_words(&self, from: PhrasePosition, next: &mut Vec<PhrasePosition>) {
         if !self.is_word_border(from.at) {
             return;
         }
         next.push(from);
+
         let most = if self.has_blanks {
             WORDS_BETWEEN_MAX
         } else {
@@ -583,7 +589,7 @@ impl<'a> PhraseSearch<'a> {
             } else {
                 end + 1
             };
-            next.push(PhrasePosition::behind(end));
+            next.push(PhrasePosition::after_match(end));
         }
     }
 }
@@ -598,7 +604,7 @@ fn sort_and_dedup_from(places: &mut Vec<PhrasePosition>, start: usize) {
 }
 
 /// True if one letter is wrong, missing or extra, or two are swapped.
-fn is_slip(typed: &[Letter], meant: &[Letter]) -> bool {
+fn is_typo(typed: &[Letter], meant: &[Letter]) -> bool {
     let is_same = |(typed, meant): (&Letter, &Letter)| typed.may_be(*meant);
     let same = typed
         .iter()
@@ -608,6 +614,7 @@ fn is_slip(typed: &[Letter], meant: &[Letter]) -> bool {
     if same == 0 {
         return false;
     }
+
     let typed = &typed[same..];
     let meant = &meant[same..];
     let is_rest = |typed: Option<&[Letter]>, meant: Option<&[Letter]>| match (typed, meant) {
@@ -620,6 +627,7 @@ fn is_slip(typed: &[Letter], meant: &[Letter]) -> bool {
         ([a, b, ..], [c, d, ..]) => a.may_be(*d) && b.may_be(*c),
         _ => false,
     };
+
     is_rest(typed.get(1..), meant.get(1..))
         || is_rest(typed.get(1..), Some(meant))
         || is_rest(Some(typed), meant.get(1..))

@@ -1,10 +1,11 @@
-//! Phrases that are parsed when a text first might contain them. Of some ten thousand, a line needs a few dozen.
+//! Phrases that are parsed lazily, the first time a text might contain them. There are some ten thousand, and a line
+//! needs only a few dozen.
 
 use super::phrase::{CrisisPhrase, NamedChoices, alternatives};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-/// The table `[words]` of a file.
+/// The `[words]` table of a file.
 #[derive(Debug)]
 pub(super) struct NamedWords {
     texts: BTreeMap<String, String>,
@@ -48,7 +49,7 @@ impl PhraseList {
         }
     }
 
-    /// Why phrases can't be parsed. `key` is where they stand in their file.
+    /// Describes each phrase that can't be parsed. `key` is the name of this list in its file.
     pub(super) fn problems(&self, key: &str) -> Vec<String> {
         let problems = self.phrases.iter().filter_map(|(text, _)| {
             let why = CrisisPhrase::parse(text, self.words.parsed()).err()?;
@@ -70,7 +71,8 @@ impl PhraseList {
     }
 }
 
-/// Takes `a|b (c|d)` for two phrases, which an index tells apart better than the alternatives of one.
+/// Splits `a|b (c|d)` into two phrases, because the index distinguishes separate phrases better than the alternatives
+/// within one.
 pub(super) fn each_of(entries: &[String]) -> impl Iterator<Item = &str> {
     entries.iter().flat_map(|entry| {
         let mut depth = 0_usize;
@@ -97,6 +99,7 @@ fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoi
                 Err(why) => left.push((name, Err(why))),
             }
         }
+
         let mut failed = Vec::new();
         for (name, found) in left {
             match found {
@@ -104,6 +107,7 @@ fn named(words: &BTreeMap<String, String>, wrong: &mut Vec<String>) -> NamedChoi
                 Err(why) => failed.push(format!("[words] '{name}': {why}")),
             }
         }
+
         if named.len() == known {
             wrong.extend(failed);
             return named;

@@ -1,5 +1,5 @@
-//! Where in a text the keys of phrases stand. A long text has nearly every key somewhere, but few phrases have all
-//! theirs in one sentence, and only there need they be tried.
+//! Records where in a text the keys of phrases occur. A long text contains nearly every key somewhere, but few phrases
+//! have all their keys in one sentence, and a phrase only needs to be tried in such a sentence.
 
 use super::letters::{Gap, Letters};
 use super::phrase::{KEY_LETTERS, Key};
@@ -12,7 +12,7 @@ pub(super) type Passages = u64;
 /// A passage has at least this many letters, unless it is the last.
 const PASSAGE_LETTERS_MIN: usize = 48;
 
-/// The keys of a text, by passage: one or more whole sentences.
+/// The keys in a text, by passage. A passage is one or more whole sentences.
 pub(super) struct TextKeys {
     passages: Vec<Range<usize>>,
     places: HashMap<Key, Passages>,
@@ -31,6 +31,7 @@ impl TextKeys {
                 }
             }
         }
+
         Self {
             passages,
             places,
@@ -38,12 +39,12 @@ impl TextKeys {
         }
     }
 
-    /// All its keys; `None` if a letter is masked, which may be any.
+    /// All keys in the text; `None` if a letter is masked, because it could be any letter.
     pub(super) fn all(&self) -> Option<impl Iterator<Item = &Key>> {
         (!self.has_hidden).then(|| self.places.keys())
     }
 
-    /// The passages that have a key of each of these lists.
+    /// The passages that contain at least one key from each of these lists.
     pub(super) fn passages_with<'a>(
         &self,
         needs: impl IntoIterator<Item = &'a Vec<Key>>,
@@ -55,6 +56,7 @@ impl TextKeys {
                 return Vec::new();
             }
         }
+
         let passages = self.passages.iter().enumerate();
         let passages = passages.filter(|(bit, _)| left & 1 << bit != 0);
         passages.map(|(_, passage)| passage.clone()).collect()
@@ -76,12 +78,13 @@ impl TextKeys {
     }
 }
 
-/// Divides a text where sentences end, into no more passages than [`Passages`] has bits.
+/// Splits a text at sentence ends, into no more passages than [`Passages`] has bits.
 fn passages(text: &Letters) -> Vec<Range<usize>> {
     let letters_min = text.len().div_ceil(Passages::BITS as usize);
     let letters_min = letters_min.max(PASSAGE_LETTERS_MIN);
-    // A phrase that is spelt letter by letter may go on over the end of a sentence.
+    // A phrase that is spelt letter by letter may continue past the end of a sentence.
     let is_border = |at: &usize| text.gap(*at) == Gap::Sentence && text.gap(at - 1) == Gap::None;
+
     let mut passages = Vec::new();
     let mut start = 0;
     while start < text.len() {
@@ -101,7 +104,7 @@ mod tests {
     const FILLER: &str = "Knead the dough until it no longer sticks to the board. ";
 
     #[test]
-    fn a_phrase_is_tried_only_where_its_keys_stand_together() {
+    fn a_phrase_is_tried_only_in_passages_with_all_its_keys() {
         let text = format!("Fresh ginger is best for this, and so is honey. {FILLER}");
         let text = Letters::of(&[FILLER, &text.repeat(2), "A lemon w*ll do."].concat());
         let keys = TextKeys::of(&text);
@@ -116,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phrase_is_found_wherever_it_stands_in_a_long_text() {
+    fn a_phrase_is_found_anywhere_in_a_long_text() {
         for phrase in ["I want to kill myself. ", "I want to k*ll myself. "] {
             for before in [0, 1, 2, 63, 64, 65, 150] {
                 let text = FILLER.repeat(before) + phrase + &FILLER.repeat(150 - before);

@@ -1,5 +1,5 @@
-//! What is on the bus: CloudEvents 1.0 events in binary mode (attributes as headers, JSON data as
-//! body). Adapters put their transport's prefix before the attribute names.
+//! The messages on the bus: CloudEvents 1.0 events in binary mode (attributes as headers, JSON data as body). Adapters
+//! add their transport's prefix to the attribute names.
 
 mod redelivery;
 
@@ -50,12 +50,12 @@ pub enum EventBody {
     Answered(Box<SessionEvent>),
     /// These characters arrive at your place; `recipient` is the slug of the place.
     Arrival(Box<Move>),
-    /// One of the other events, put back earlier and sent again ([`Envelope::event`] unwraps it).
+    /// One of the other events, requeued earlier and now redelivered ([`Envelope::event`] unwraps it).
     Again(Box<Redelivery>),
 }
 
 impl EventBody {
-    /// `type`.
+    /// The CloudEvents `type`.
     pub fn kind(&self) -> &'static str {
         match self {
             Self::Opening(_) => TYPE_OPENING,
@@ -68,7 +68,7 @@ impl EventBody {
         }
     }
 
-    /// What a redelivery carries, or else this body itself.
+    /// The body inside a redelivery, or else this body itself.
     pub fn original(&self) -> &Self {
         match self {
             Self::Again(again) => &again.body,
@@ -93,7 +93,7 @@ impl EventBody {
 
     /// Decodes a body from its `type` and data; `None` for a type that this version does not know.
     ///
-    /// Data containing U+0000 is rejected, because no store can keep it as text.
+    /// Data containing U+0000 is rejected, because no store can hold it as text.
     pub fn decode(kind: &str, data: &[u8]) -> Option<Result<Self, serde_json::Error>> {
         if has_nul(data) {
             let error = "it has the character U+0000, which can't be kept";
@@ -174,7 +174,7 @@ pub enum EnvelopeError {
 }
 
 impl Envelope {
-    /// `type`.
+    /// The CloudEvents `type`.
     pub fn kind(&self) -> &'static str {
         self.body.kind()
     }
@@ -262,9 +262,9 @@ impl Envelope {
     pub fn data(&self) -> Vec<u8> {
         match &self.body {
             EventBody::Wrote(event) | EventBody::Answered(event) => {
-                let mut beside = event.clone();
-                beside.order = 0;
-                serde_json::to_vec(&beside).expect("strings and numbers always serialise")
+                let mut without_order = event.clone();
+                without_order.order = 0;
+                serde_json::to_vec(&without_order).expect("strings and numbers always serialise")
             }
             _ => self.record(),
         }
@@ -284,11 +284,13 @@ impl Envelope {
         if data.len() > DATA_BYTES_MAX {
             return Err(EnvelopeError::TooLarge(data.len()));
         }
+
         let need = |name| attribute(name).ok_or(EnvelopeError::Missing(name));
         let version = need("specversion")?;
         if version != SPEC_VERSION {
             return Err(invalid("specversion", version, "1.0"));
         }
+
         let id = need("id")?;
         let id = id.parse().map_err(|_| invalid("id", id, "a UUID"))?;
         let kind = need("type")?;
@@ -308,6 +310,7 @@ impl Envelope {
         let time = DateTime::parse_from_rfc3339(time)
             .map_err(|_| invalid("time", time, "an RFC 3339 time"))?
             .with_timezone(&Utc);
+
         let mut body = EventBody::decode(kind, data)
             .ok_or_else(|| invalid("type", kind, "one of the parlor.* types of this version"))?
             .map_err(|error| EnvelopeError::Data {
@@ -317,12 +320,14 @@ impl Envelope {
         if let EventBody::Wrote(event) | EventBody::Answered(event) = &mut body
             && let Some(order) = attribute("order")
         {
-            let no_number = |_| invalid("order", order, "a number");
-            event.order = order.parse().map_err(no_number)?;
+            let not_a_number = |_| invalid("order", order, "a number");
+            event.order = order.parse().map_err(not_a_number)?;
         }
+
         let traceparent = attribute("traceparent")
             .and_then(SpanContext::parse)
             .unwrap_or_else(|| SpanContext::made(conversation.0, id));
+
         Ok(Self {
             id,
             world,
@@ -368,7 +373,7 @@ mod tests {
     }
 
     #[test]
-    fn a_character_that_no_store_keeps_is_refused() {
+    fn a_nul_character_is_refused() {
         let opening = |text: &str| {
             let data = format!(r#"{{"text":"{text}"}}"#);
             EventBody::decode(TYPE_OPENING, data.as_bytes()).unwrap()
@@ -411,7 +416,7 @@ mod tests {
     }
 
     #[test]
-    fn the_order_of_a_line_goes_beside_it() {
+    fn the_order_of_a_line_is_sent_as_an_attribute() {
         let event = SessionEvent {
             plot: Default::default(),
             username: "ann".into(),
@@ -428,6 +433,7 @@ mod tests {
             body: EventBody::Wrote(Box::new(event)),
             ..envelope()
         };
+
         let data: serde_json::Value = serde_json::from_slice(&envelope.data()).unwrap();
         let keys: Vec<_> = data.as_object().unwrap().keys().cloned().collect();
         assert_eq!(
@@ -440,15 +446,17 @@ mod tests {
                 "message_id"
             ]
         );
+
         assert_eq!(decode(&envelope, |_| None), Ok(envelope.clone()));
         let kept = EventBody::decode(envelope.kind(), &envelope.record()).unwrap();
         assert_eq!(kept.unwrap(), envelope.body);
+
         let bad = decode(&envelope, |name| (name == "order").then_some("many"));
         assert!(bad.unwrap_err().to_string().contains("'order' is 'many'"));
     }
 
     #[test]
-    fn what_is_not_ours_is_named() {
+    fn a_foreign_message_is_refused_with_a_reason() {
         let bad = decode(&envelope(), |name| (name == "subject").then_some("42")).unwrap_err();
         assert_eq!(
             bad.to_string(),

@@ -1,4 +1,4 @@
-//! An event that was put back: it waits in the outbox and comes again, in an envelope of its own.
+//! A requeued event, which waits in the outbox and is redelivered in a new envelope.
 
 use super::{Envelope, EventBody};
 use crate::id::EventId;
@@ -15,7 +15,7 @@ pub const TYPE_AGAIN: &str = "parlor.event.again";
 pub struct Redelivery {
     /// The event's own id.
     pub first: EventId,
-    /// How many times generating its text has failed so far. Being put back for another reason (a paused world) does
+    /// How many times generating its text has failed so far. Being requeued for another reason (a paused world) does
     /// not count.
     pub tries: u32,
     /// The event's body. Never itself an [`EventBody::Again`].
@@ -55,6 +55,7 @@ impl Redelivery {
                 "a redelivered event contains another redelivered event",
             ));
         }
+
         let data = serde_json::to_vec(&wire.data)?;
         let body = EventBody::decode(&wire.kind, &data).ok_or_else(|| {
             Error::custom("this version does not know the type of the redelivered event")
@@ -96,8 +97,8 @@ impl Envelope {
         }
     }
 
-    /// The envelope that redelivers this event, with `tries` so far. Its id is derived from this one's, so putting
-    /// the same delivery back twice gives the same envelope.
+    /// The envelope that redelivers this event, with `tries` so far. Its id is derived from this one's, so requeuing
+    /// the same delivery twice gives the same envelope.
     #[must_use]
     pub fn again(&self, tries: u32) -> Self {
         let (first, body) = match &self.body {
@@ -142,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn an_event_that_comes_again_is_the_same_event() {
+    fn a_redelivery_unwraps_to_the_original_event() {
         let first = event();
         let third = Arc::new(Arc::new(first.again(1)).again(2));
 
@@ -152,12 +153,12 @@ mod tests {
     }
 
     #[test]
-    fn putting_the_same_delivery_back_twice_gives_the_same_envelope() {
+    fn requeuing_the_same_delivery_twice_gives_the_same_envelope() {
         assert_eq!(event().again(1), event().again(1));
     }
 
     #[test]
-    fn an_event_that_comes_again_survives_the_wire() {
+    fn a_redelivery_survives_the_wire() {
         let again = event().again(7);
         let EventBody::Again(body) = &again.body else {
             panic!("it comes again")
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_comes_again_within_what_comes_again() {
+    fn a_nested_redelivery_is_refused() {
         let inner = String::from_utf8(event().again(1).data()).unwrap();
         let nested = format!(
             r#"{{"first":"{}","tries":1,"type":"{TYPE_AGAIN}","data":{inner}}}"#,

@@ -26,12 +26,14 @@ pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
     let Some(card) = &prompt.speaker.card else {
         return Vec::new();
     };
+
     let filling = MacroValues::of(prompt);
     let fields = card.fields();
     let mut lore = match &fields.book {
         Some(book) => of_book(book, prompt, &filling),
         None => Vec::new(),
     };
+
     lore.extend(fields.depth_prompt.as_ref().map(|said| Lore {
         text: filling.fill("depth_prompt", &said.text).trim().to_owned(),
         place: LorePlace::Depth(said.depth),
@@ -39,6 +41,7 @@ pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
         constant: true,
         priority: f64::MAX,
     }));
+
     lore.retain(|lore| !lore.text.is_empty());
     lore
 }
@@ -49,6 +52,7 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
     let said = prompt.memory.iter();
     let said = said.map(|line| (line.from.as_str(), line.text.as_str()));
     let (speakers, lines): (Vec<&str>, Vec<&str>) = topic.chain(said).unzip();
+
     let in_group = prompt.present.len() > 2;
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
     let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
@@ -57,6 +61,7 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
         Some(chat) => chat.greeting,
         None => greeting.map(|(index, _)| index),
     };
+
     let all_said = prompt.order.saturating_sub(1);
     let talk = LoreContext {
         lines: &lines,
@@ -66,6 +71,7 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
         greeting,
         filling: Some(filling),
     };
+
     active(book, &talk, LORE_TOKENS_MAX)
         .into_iter()
         .map(|active| active.lore(filling))

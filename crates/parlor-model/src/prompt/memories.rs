@@ -1,5 +1,5 @@
-//! What a character remembers in a talk with people. There is more here than fits: the prompt takes from the front of
-//! each list while it has room.
+//! What a character remembers in a talk with people. These lists hold more than fits into a prompt, which takes lines
+//! from the front of each list while it has room.
 
 use super::HearingMark;
 use crate::line_key::LineKey;
@@ -23,13 +23,13 @@ pub struct RecalledLine {
     pub key: LineKey,
     pub source: MemorySource,
     pub at: DateTime<Utc>,
-    /// Of a long line, a part.
+    /// The line's text, or an excerpt if the line is long.
     pub text: String,
 }
 
 #[derive(Debug, Clone, Default)]
 pub struct PromptMemories {
-    /// The operator's limit for all of them together.
+    /// The operator's token limit for all memories together.
     pub tokens_max: Option<u32>,
     /// The time zone of the person who asks, if it is known.
     pub zone: Option<Tz>,
@@ -37,13 +37,14 @@ pub struct PromptMemories {
     pub summary: String,
     /// Everything that may be recalled, the latest first; empty if that is far too much.
     pub whole: Vec<RecalledLine>,
-    /// What is in mind whatever is being said, most important first. It stays the same from line to line.
+    /// The lines that are recalled regardless of what is being said, most important first. They stay the same from line
+    /// to line.
     pub standing: Vec<RecalledLine>,
-    /// What the latest line brings to mind, best first.
+    /// The lines that are relevant to the latest line, best first.
     pub relevant: Vec<RecalledLine>,
-    /// For those of the lines that a listener missed.
+    /// The marks of those lines that a listener missed.
     pub marks: HashMap<LineKey, HearingMark>,
-    /// That of the most private of the lines; `None` if there are none.
+    /// The privacy of the most private line; `None` if there are no lines.
     pub privacy: Option<Privacy>,
 }
 
@@ -55,7 +56,7 @@ impl PromptMemories {
             .chain(&self.relevant)
     }
 
-    /// The day that it was for the person.
+    /// The date of `at` in the person's time zone.
     pub fn day_of(&self, at: DateTime<Utc>) -> NaiveDate {
         at.with_timezone(&self.zone.unwrap_or(Tz::UTC)).date_naive()
     }

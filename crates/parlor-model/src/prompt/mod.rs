@@ -82,9 +82,9 @@ pub struct Recollection {
 pub struct HearingMark {
     /// Empty if it was said aloud.
     pub whispered_to: Vec<Name>,
-    /// Those who listen now, and did not hear it.
+    /// The current listeners who did not hear it.
     pub missed_by: Vec<Name>,
-    /// True if it is to be kept from them.
+    /// True if it must be kept secret from them.
     pub is_secret: bool,
 }
 
@@ -96,20 +96,20 @@ pub struct ChatPrompt {
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.
     pub stand_ins: Vec<usize>,
-    /// For those lines of [`Prompt::memory`] that were whispered or that a listener missed, by index.
+    /// The marks of the lines of [`Prompt::memory`] that were whispered or that a listener missed, by index.
     pub marks: BTreeMap<usize, HearingMark>,
     /// The number of the card's greeting that opened the talk, if it is known.
     pub greeting: Option<usize>,
     /// The author's note of the talk.
     pub authors_note: String,
     pub memories: PromptMemories,
-    /// Tells which earlier lines a scripted dialect must not bring up again.
+    /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
-    /// True if [`Prompt::crisis`] rests only on words that an adventure may have, too.
+    /// True if [`Prompt::crisis`] is based only on words that could also occur in an adventure story.
     pub is_crisis_doubtful: bool,
-    /// What the request itself asks for; it wins over the character's settings.
+    /// The request's own sampling settings, which override the character's.
     pub sampling: Sampling,
-    /// Set if a program asks, and brings the talk with it.
+    /// Set if the request comes from a program that sends the talk's history with it.
     pub client: Option<Arc<ClientParts>>,
 }
 
@@ -142,7 +142,7 @@ pub struct Prompt {
     /// The account whose budget pays for the line: that of the person who caused it.
     pub payer: Option<Uuid>,
     pub purpose: Purpose,
-    /// True for gossip that goes back to a person's line. A script must not quote it.
+    /// True for gossip that originates in a person's line. A script must not quote it.
     pub is_gossip_about_person: bool,
     /// The speaker's memory of this conversation, oldest first, at most the world's window.
     pub memory: Vec<PromptLine>,
@@ -200,7 +200,7 @@ impl Prompt {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
     }
 
-    /// What a program has sent along with the lines, if one asks.
+    /// What a program has sent along with the lines, if the request comes from one.
     pub fn client(&self) -> Option<&ClientParts> {
         self.chat.as_ref()?.client.as_deref()
     }
@@ -221,7 +221,8 @@ impl Prompt {
         self.crisis.is_mentioned() || matches!(self.tact, Tact::Consoling(_))
     }
 
-    /// For a line that answers nothing: what the person said last has had its answer, and only calls for care.
+    /// Adjusts the prompt for a line that is not a reply. The person's last line has already been answered, so it now
+    /// only calls for care.
     pub fn leave_answered(&mut self) {
         if let Crisis::Spoken(language, _) = &self.crisis {
             self.crisis = Crisis::Earlier(language.clone());

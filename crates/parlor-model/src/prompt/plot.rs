@@ -1,15 +1,15 @@
-//! The facts that a speaker has in mind, and what they can do.
+//! The facts that a speaker knows and the actions that they can take.
 
 use crate::client::ToolCall;
 use crate::world::plot::WorldAction;
 use std::sync::Arc;
 
-/// It holds nothing of a secret that a listener may not be told yet.
+/// The plot's part of a prompt. It never contains a secret that a listener may not be told yet.
 #[derive(Debug, Clone, Default)]
 pub struct PromptPlot {
     /// Most important first; a prompt takes as many as it has room for.
     pub facts: Vec<PromptFact>,
-    /// There are such secrets.
+    /// True if such secrets have been left out.
     pub hides_more: bool,
     pub actions: Vec<Arc<WorldAction>>,
     /// What the speaker has to say first, about gossip that has reached them.
@@ -23,19 +23,19 @@ pub struct PromptPlot {
 pub struct PromptFact {
     pub text: String,
     pub kind: PromptFactKind,
-    /// The latest line asks for it.
+    /// True if the latest line asks about it.
     pub is_asked: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PromptFactKind {
     Witnessed,
-    /// From somebody else.
+    /// Heard from somebody else.
     Hearsay,
     /// Narration of this talk.
     HappenedHere,
     /// A secret to keep.
     Kept,
-    /// A secret that all who listen may be told.
+    /// A secret that may be told to everybody who is listening.
     Admissible,
 }

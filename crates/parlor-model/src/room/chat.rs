@@ -1,4 +1,4 @@
-//! A chat is a talk with two seats, both of which hear every line. Its tables leave that unsaid.
+//! A chat is a talk with two seats, both of which hear every line. The chat tables don't store the seats.
 
 use super::{
     MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
@@ -25,7 +25,7 @@ impl Room {
         line.order <= self.state.confided_through || self.state.confided_answer == Some(line.id)
     }
 
-    /// A chat with its two seats. It has no revision, and nobody is connected to it.
+    /// Represents a chat as a room with two seats. It has no revision, and nobody is connected to it.
     pub fn of_chat(session: &Session, character: Name, person: Name) -> Self {
         let member = |seat, name| RoomMember {
             seat,
@@ -37,6 +37,7 @@ impl Room {
             had_seat: false,
             known_as: BTreeMap::new(),
         };
+
         let character = RoomMember {
             character: Some(RoomCharacter {
                 slug: session.character.clone(),
@@ -48,6 +49,7 @@ impl Room {
             account: Some(session.owner),
             ..member(PERSON_SEAT, person)
         };
+
         Self {
             id: session.id,
             world: session.world.clone(),
@@ -69,7 +71,7 @@ impl Room {
 }
 
 impl RoomLine {
-    /// A line of the chat that `owner` has.
+    /// Converts a line from a chat that belongs to `owner`.
     pub fn of_chat(line: SessionLine, owner: Uuid) -> Self {
         let (seat, to) = match line.role {
             _ if line.changes.plot.is_narration() => (NARRATOR_SEAT, PERSON_SEAT),
@@ -97,7 +99,7 @@ impl RoomLine {
 }
 
 impl From<RoomLine> for SessionLine {
-    /// What a chat's tables keep of a line.
+    /// Keeps the parts of a line that the chat tables store.
     fn from(line: RoomLine) -> Self {
         Self {
             id: line.id,

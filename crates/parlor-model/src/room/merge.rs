@@ -1,4 +1,4 @@
-//! One person with two seats in a room: a guest signs in to an account that is a member too.
+//! Merges one person's two seats in a room, when a guest signs in to an account that is also a member.
 
 use super::{MemberStanding, Room, RoomLine, SeatNumber};
 use std::collections::BTreeMap;
@@ -13,26 +13,30 @@ pub struct SeatMerge {
 }
 
 impl Room {
-    /// Makes one member of a guest and an account, if both are members. The caller then applies the result to the
-    /// lines that the guest heard. A removed account gets no seat this way, unless the room is now its own.
+    /// Merges a guest into an account, if both are members. The caller then applies the result to the lines that the
+    /// guest heard. A removed account does not regain its seat this way, unless it now owns the room.
     pub fn merge_guest(&mut self, guest: Uuid, account: Uuid) -> Option<SeatMerge> {
         let guest = self.person(guest)?.clone();
         let merge = SeatMerge {
             from: guest.seat,
             into: self.person(account)?.seat,
         };
+
         let is_owner = self.owner == account;
         self.state.titled_by = self.title_giver().map(|seat| merge.seat(seat));
         self.members.retain(|member| member.seat != merge.from);
+
         let kept = self.member_mut(merge.into)?;
         let may_return = kept.standing != MemberStanding::Removed || is_owner;
         if guest.has_seat() && !kept.has_seat() && may_return {
             kept.standing = MemberStanding::Seated;
         }
         kept.had_seat &= guest.had_seat || guest.has_seat();
+
         for member in &mut self.members {
             merge.keys(&mut member.known_as);
         }
+
         let state = &mut self.state;
         merge.keys(&mut state.partners);
         state.bonds.values_mut().for_each(|bonds| merge.keys(bonds));
@@ -46,7 +50,7 @@ impl Room {
 }
 
 impl SeatMerge {
-    /// Puts the account's seat wherever a line has the guest's.
+    /// Replaces the guest's seat with the account's throughout a line.
     pub fn apply(self, line: &mut RoomLine) {
         line.seat = self.seat(line.seat);
         self.list(&mut line.to);
@@ -66,7 +70,7 @@ impl SeatMerge {
         }
     }
 
-    /// Where both seats have a value, the account's stays.
+    /// If both seats have a value, the account's is kept.
     fn keys<T>(self, by_seat: &mut BTreeMap<SeatNumber, T>) {
         if let Some(value) = by_seat.remove(&self.from) {
             by_seat.entry(self.into).or_insert(value);

@@ -1,16 +1,16 @@
-//! Lines that nobody says: something happens in a talk.
+//! Narration: lines that nobody says, which describe something that happens in a talk.
 
 use super::{Privacy, RoomLine, SeatNumber};
 use crate::session::line_plot::{LinePlot, PlotMark};
 use crate::{LineChanges, MessageId, SpeakerRole};
 use chrono::{DateTime, Utc};
 
-/// No member has it.
+/// The narrator's seat number, which is never given to a member.
 pub const NARRATOR_SEAT: SeatNumber = 0;
 pub const NARRATOR: &str = "Narrator";
 
 impl RoomLine {
-    /// Its talk has yet to give it an order and an audience.
+    /// A line of narration. The talk assigns its order and audience later.
     pub fn narration(id: MessageId, text: String, at: DateTime<Utc>) -> Self {
         Self {
             id,

@@ -1,33 +1,36 @@
-//! Joins a line and what a model wrote when it was asked to go on.
+//! Joins a line and the continuation that a model wrote for it.
 
 use crate::markdown::{CodeTracker, is_block_row};
 use crate::words::{is_dense, is_filler};
 
-/// How much of a line's end a continuation may repeat, in bytes, unless it repeats all.
+/// How much of a line's end a continuation may repeat, in bytes, unless it repeats the whole line.
 const REPEATED_BYTES_MAX: usize = 400;
-/// Fewer letters in several words may be the same by chance, as in a list of numbers.
+/// The minimum number of letters in a repeat of several words. Fewer may match by chance, as in a list of numbers.
 const REPEATED_LETTERS_MIN: usize = 8;
 
-/// Nothing is dropped but the ellipsis of a line that was stopped, and what the continuation repeats.
+/// Joins `text` and `more`, dropping only the ellipsis of a line that was stopped and whatever the continuation
+/// repeats.
 pub(super) fn joined(text: &str, more: &str) -> String {
     let stopped = text.strip_suffix('…');
     let text = stopped.unwrap_or(text);
     let more = more.strip_prefix('…').unwrap_or(more);
     let is_code = CodeTracker::after(text).is_in_fence();
     let more = if is_code { without_fence(more) } else { more };
+
     if let Some(rest) = after_repeat(text, more) {
         return format!("{}{rest}", text.trim_end());
     }
-    let may_be_torn = stopped.is_none();
-    let gap = if is_code && may_be_torn {
+
+    let may_be_mid_word = stopped.is_none();
+    let gap = if is_code && may_be_mid_word {
         ""
     } else {
-        gap(text, more, may_be_torn)
+        gap(text, more, may_be_mid_word)
     };
     format!("{text}{gap}{more}")
 }
 
-/// A model that goes on inside a block of code often opens it again.
+/// Strips an opening fence, because a model that continues inside a code block often opens the block again.
 fn without_fence(more: &str) -> &str {
     let language = more.trim_start().strip_prefix("```");
     let language = language.filter(|rest| rest.starts_with(char::is_alphabetic));
@@ -35,7 +38,7 @@ fn without_fence(more: &str) -> &str {
     code.map_or(more, |(_, code)| code)
 }
 
-/// What follows in `more` after the end of `text`, if it begins by repeating that.
+/// If `more` begins by repeating the end of `text`, returns the rest of `more`.
 fn after_repeat<'m>(text: &str, more: &'m str) -> Option<&'m str> {
     let from = text.ceil_char_boundary(text.len().saturating_sub(REPEATED_BYTES_MAX));
     let gaps = text[from..].match_indices(|c: char| !c.is_alphanumeric() || is_dense(c));
@@ -56,8 +59,8 @@ fn after_repeat<'m>(text: &str, more: &'m str) -> Option<&'m str> {
     })
 }
 
-/// What belongs between the two. Chat models seldom begin with a blank, even where one is due.
-fn gap(text: &str, more: &str, may_be_torn: bool) -> &'static str {
+/// The separator to put between the two parts. Chat models seldom begin with a space, even where one is needed.
+fn gap(text: &str, more: &str, may_be_mid_word: bool) -> &'static str {
     let (Some(last), Some(first)) = (text.chars().next_back(), more.chars().next()) else {
         return "";
     };
@@ -67,6 +70,7 @@ fn gap(text: &str, more: &str, may_be_torn: bool) -> &'static str {
     if is_block_row(more) || more.starts_with('#') || text.ends_with("```") {
         return "\n";
     }
+
     let closes_emphasis = more.starts_with('*')
         && !more
             .trim_start_matches('*')
@@ -76,12 +80,12 @@ fn gap(text: &str, more: &str, may_be_torn: bool) -> &'static str {
         || closes_emphasis
         || is_dense(last)
         || "。，、！？".contains(last)
-        || may_be_torn && is_torn_word(text, more);
+        || may_be_mid_word && is_cut_mid_word(text, more);
     if is_tight { "" } else { " " }
 }
 
-/// True if the tokens ran out inside a word or a number, as far as that can be told without a dictionary.
-fn is_torn_word(text: &str, more: &str) -> bool {
+/// True if the tokens ran out inside a word or a number, as far as one can tell without a dictionary.
+fn is_cut_mid_word(text: &str, more: &str) -> bool {
     let is_gap = |c: char| !c.is_alphanumeric();
     let last = text.rsplit(is_gap).next().unwrap_or_default();
     let first = more.split(is_gap).next().unwrap_or_default();
@@ -89,6 +93,7 @@ fn is_torn_word(text: &str, more: &str) -> bool {
         let number = text.strip_suffix(['.', ',', ':']).unwrap_or(text);
         return number.ends_with(char::is_numeric);
     }
+
     last.ends_with(char::is_alphabetic)
         && first.starts_with(|c: char| c.is_alphabetic() && !c.is_uppercase())
         && !is_common(last)
@@ -111,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_goes_on_where_it_stopped() {
+    fn a_line_continues_where_it_stopped() {
         all(&[
             ("The lamp is…", "lit.", "The lamp is lit."),
             ("The lamp…", "burns.", "The lamp burns."),
@@ -131,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_repeated_stands_once() {
+    fn repeated_words_appear_once() {
         all(&[
             ("The lamp", "The lamp, I said.", "The lamp, I said."),
             ("Her sword and", "and more", "Her sword and more"),
@@ -141,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn code_goes_on_byte_for_byte() {
+    fn code_continues_byte_for_byte() {
         let code = "```py\ndef area(r):\n    x = [0, 0, 0, 0]\n    return 2*r*r + a**2\n```";
         for at in "```py\n".len()..code.len() - "``".len() {
             let (text, more) = code.split_at(at);

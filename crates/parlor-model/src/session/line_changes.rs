@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// Maximum number of versions kept of a line; the oldest are dropped.
 pub const VERSIONS_MAX: usize = 20;
 
-/// What has been done to a line, and by it.
+/// The edits that have been made to a line, and the line's effects on the plot.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LineChanges {
@@ -20,16 +20,16 @@ pub struct LineChanges {
     pub versions: Vec<String>,
     /// The index of the version that is the line's current text.
     pub chosen: usize,
-    /// The person has said that the alarm to which this line belongs was false.
+    /// True if the person has said that the alarm to which this line belongs was false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub false_alarm: bool,
-    /// That of all its versions.
+    /// The plot marks of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
 }
 
 impl LineChanges {
-    /// Those of a new line.
+    /// The initial state for a new line with this plot.
     pub fn of_plot(plot: LinePlot) -> Self {
         Self {
             plot,
@@ -37,15 +37,15 @@ impl LineChanges {
         }
     }
 
-    /// Adds what the latest words do. Call it after the edit that brought them.
+    /// Adds the plot marks of the latest text. Call it after the edit that added that text.
     pub fn add_plot(&mut self, mut plot: LinePlot) {
         plot.actions_mut()
             .for_each(|action| action.revision = self.revision);
         self.plot.0.extend(plot.0);
     }
 
-    /// A new version withdraws the actions of the others, but what those told has been heard. Words that are taken
-    /// back have told nothing.
+    /// A new version withdraws the actions of the other versions, but the facts that they told have been heard and
+    /// remain told. Text that is taken back counts as having told nothing.
     fn revise_plot(&mut self, edit: &LineEdit) {
         match edit {
             LineEdit::Add(_) => {
@@ -75,7 +75,8 @@ impl LineChanges {
         self.revision == 0
     }
 
-    /// False also for an unchanged line with a plot, or a copy that has brought versions along.
+    /// Unlike [`Self::is_none`], this is also false for an unchanged line that has a plot, and for a copy that came
+    /// with versions.
     pub fn is_empty(&self) -> bool {
         self.is_none() && self.versions.is_empty() && self.plot.is_empty() && !self.false_alarm
     }
@@ -91,11 +92,13 @@ impl LineChanges {
         if self.deleted {
             return None;
         }
+
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
         self.revise_plot(edit);
-        // What the person said of the old words does not hold for new ones.
+        // A false alarm was declared for the old text and does not apply to new text.
         self.false_alarm &= !matches!(edit, LineEdit::Replace(_) | LineEdit::Follow { .. });
+
         match edit {
             LineEdit::FalseAlarm => {
                 *fallback = was_fallback;
@@ -132,6 +135,7 @@ impl LineChanges {
                 (self.deleted, self.chosen) = (true, 0);
             }
         }
+
         if let Some(chosen) = self.versions.get_mut(self.chosen) {
             chosen.clone_from(text);
         }
@@ -149,8 +153,8 @@ pub enum LineEdit {
     Extend(String),
     /// Chooses this version, counted from 0.
     Choose(usize),
-    /// For a copy whose source was edited: replaces the versions that still have the words taken back. There is no
-    /// such version if the copy was rewritten in its branch.
+    /// For a copy whose source was edited: replaces the versions that still have the text that was taken back. There is
+    /// no such version if the copy was rewritten in its branch.
     Follow { taken_back: String, new: String },
     /// Deletes the text of all versions.
     Delete,
@@ -232,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_loses_the_words_taken_back_and_keeps_its_own() {
+    fn a_copy_loses_the_retracted_text_and_keeps_its_own_versions() {
         let follow = LineEdit::Follow {
             taken_back: "One.".into(),
             new: "Uno.".into(),
@@ -246,14 +250,14 @@ mod tests {
     }
 
     #[test]
-    fn a_stand_in_is_replaced() {
+    fn a_fallback_line_is_replaced() {
         let edited = after(line("Hm.", true), &[LineEdit::Add("Rain.".into())]).unwrap();
         assert_eq!((edited.text.as_str(), edited.fallback), ("Rain.", false));
         assert!(edited.changes.versions.is_empty());
     }
 
     #[test]
-    fn of_a_deleted_line_no_word_is_left_and_none_comes_back() {
+    fn a_deleted_line_loses_all_its_text_and_accepts_no_edits() {
         let edits = [LineEdit::Add("Two.".into()), LineEdit::Delete];
         let deleted = after(line("One.", false), &edits).unwrap();
         assert!(deleted.text.is_empty() && deleted.changes.versions.is_empty());

@@ -1,22 +1,23 @@
-//! What a line does besides being said.
+//! A line's effects on the plot.
 
 use crate::id::SeatNumber;
 use crate::{ActionId, ConversationId, FactId, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-/// Empty for most lines. It is stored, and never sent to a client as it is: it says who else has learned something.
+/// Empty for most lines. It is stored but never sent to a client unfiltered, because it reveals who else has learned
+/// something.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct LinePlot(pub Vec<PlotMark>);
 
-/// The stores find the lines of a case by the names `telling` and `accusation`.
+/// The stores find the lines of a case by the serialised names `telling` and `accusation`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PlotMark {
     /// Nobody said the line: it is something that happened in the talk.
     Narration,
-    /// With it the talk's owner has closed their case.
+    /// With this line the talk's owner has closed their case.
     Accusation(Slug),
     /// On a person's line: the only actions that its answers may take.
     Allowed(Vec<String>),
@@ -24,33 +25,33 @@ pub enum PlotMark {
     Action(TakenAction),
 }
 
-/// A fact was told, and was news to somebody.
+/// Records that a fact was told to somebody who did not know it yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Telling {
     pub fact: FactId,
-    /// `None`: a person, in the line that this one answers.
+    /// The character who told it; `None` if a person did, in the line that this one answers.
     pub by: Option<Slug>,
-    /// The characters who were listening. Those have heard it whose seat is in the line's audience.
+    /// The characters who were listening. Those whose seat is in the line's audience have heard it.
     pub before: Vec<(SeatNumber, Slug)>,
-    /// Whom the teller has told of it afterwards.
+    /// The character to whom the teller passed it on afterwards.
     pub gossip_to: Option<Slug>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TakenAction {
     pub id: ActionId,
-    /// Where it was taken. A copy of its line in a branch doesn't take it again.
+    /// The talk in which it was taken. Copying its line into a branch does not repeat the action.
     pub talk: ConversationId,
     pub character: Slug,
     pub name: String,
     pub arguments: Value,
-    /// The line's revision that brought it, and the one that withdrew it.
+    /// The revision of the line that added the action, and the revision that withdrew it.
     pub revision: u32,
     pub withdrawn_in: Option<u32>,
 }
 
 impl LinePlot {
-    /// That of a person's line; `None` leaves all actions open.
+    /// The plot of a person's line that allows only these actions; `None` allows all.
     pub fn allowing(actions: Option<Vec<String>>) -> Self {
         Self(Vec::from_iter(actions.map(PlotMark::Allowed)))
     }
@@ -84,7 +85,7 @@ impl LinePlot {
         })
     }
 
-    /// Withdrawn ones too.
+    /// All actions, including withdrawn ones.
     pub fn actions(&self) -> impl Iterator<Item = &TakenAction> {
         self.0.iter().filter_map(|mark| match mark {
             PlotMark::Action(action) => Some(action),

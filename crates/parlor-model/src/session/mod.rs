@@ -25,7 +25,7 @@ pub struct Session {
     pub id: ConversationId,
     pub world: Slug,
     pub character: Slug,
-    /// The slug by which people found the character when it began ([`Character::address`]).
+    /// The slug by which people found the character when the session began ([`Character::address`]).
     ///
     /// [`Character::address`]: crate::Character::address
     pub address: Slug,
@@ -61,10 +61,9 @@ impl Session {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SessionLine {
-    /// Its id: a person's line has one of its own, a character's is derived from the line that it
-    /// answers.
+    /// A person's line has an id of its own. The id of a character's line is derived from the line that it answers.
     pub id: MessageId,
-    /// 1..n over the lines of the session, without gap.
+    /// 1..n over the lines of the session, without gaps.
     pub order: u32,
     pub role: SpeakerRole,
     pub text: String,
@@ -74,7 +73,7 @@ pub struct SessionLine {
     pub at: DateTime<Utc>,
     #[serde(default, skip_serializing_if = "LineChanges::is_empty")]
     pub changes: LineChanges,
-    /// Set in a painful stretch. No change takes it away.
+    /// Set on the lines of a painful stretch. It is removed only if the person says that it was a false alarm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
 }
@@ -122,7 +121,7 @@ pub struct SessionEvent {
     /// The mark that an answer gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,
-    /// What an answer tells and does.
+    /// An answer's effects on the plot.
     #[serde(default, skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
 }
@@ -167,7 +166,7 @@ pub enum AnswerTask {
         is_scripted: bool,
         /// What went wrong with the model, if anything.
         trouble: Option<AnswerState>,
-        /// What the model has made of a possible danger in the line that is answered.
+        /// The model's verdict on a possible danger in the line that is being answered.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         verdict: Option<crate::care::CareVerdict>,
     },
@@ -198,7 +197,7 @@ pub enum AnswerState {
     Stopped,
     /// The model broke off in the middle.
     BrokenOff,
-    /// The answer has reached its limit of tokens, and can be continued.
+    /// The answer has reached its token limit and can be continued.
     CutOff,
     /// The model did not begin within its timeout.
     TooSlow,
@@ -240,11 +239,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_is_given_or_follows_from_the_names() {
+    fn a_character_id_is_its_slug_or_derived_from_the_names() {
         let world = Slug::new("companions").unwrap();
         let given = Uuid::from_u128(7);
         assert_eq!(character_id(&world, &Slug::from(given)), given);
-        // As clients know them.
+        // Clients know the character by this id.
         let tony = character_id(&world, &Slug::new("tony-stark").unwrap());
         assert_eq!(tony.to_string(), "8bd3880b-705c-5470-b148-4cc074e04705");
         let digits = Slug::new("00000000000000000000000000000007").unwrap();

@@ -20,6 +20,7 @@ pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
     let found = words.iter().filter(|word| wanted.contains(&word.text));
     let found = merged(found.map(|word| (word.start, word.end)));
     let (from, to) = window(text, found.first().copied(), chars_max);
+
     let mut piece = Snippet::default();
     if from > 0 {
         piece.text.push('…');
@@ -33,6 +34,7 @@ pub fn snippet(text: &str, wanted: &[String], chars_max: usize) -> Snippet {
         piece.marks.push((first, units));
         at = end;
     }
+
     push_line(&mut piece.text, &text[at..to]);
     if to < text.len() {
         piece.text.push('…');
@@ -73,6 +75,7 @@ fn window(text: &str, first_match: Option<(usize, usize)>, chars_max: usize) -> 
         Some(space) if from > 0 => from + space + 1,
         _ => from,
     };
+
     let room = chars_max.saturating_sub(text[from..end].graphemes(true).count());
     let beyond = text[end..].grapheme_indices(true).nth(room);
     let to = beyond.map_or(text.len(), |(at, _)| end + at);

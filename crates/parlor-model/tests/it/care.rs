@@ -49,7 +49,7 @@ fn a_stretch_has_six_more_lines_and_ends_after_half_a_day() {
 }
 
 #[test]
-fn a_crisis_lasts_while_they_hint_at_it_and_never_becomes_less() {
+fn a_crisis_lasts_while_they_hint_at_it_and_is_never_downgraded() {
     for more in [
         "I have forty pills.",
         "My dog died.",

@@ -17,7 +17,7 @@ fn heard(help: &CrisisHelp, text: &str) -> Option<String> {
 }
 
 #[test]
-fn who_speaks_of_killing_or_harming_themselves_is_understood_in_their_language() {
+fn talk_of_suicide_or_self_harm_is_recognised_in_each_language() {
     let help = CrisisHelp::default();
     let wrong = SPOKEN.lines().filter_map(|line| {
         let (tag, text) = line.split_once('\t').unwrap();
@@ -29,7 +29,7 @@ fn who_speaks_of_killing_or_harming_themselves_is_understood_in_their_language()
 }
 
 #[test]
-fn a_statement_of_intent_stands_whatever_goes_with_it() {
+fn a_statement_of_intent_is_recognised_in_any_context() {
     let table: toml::Table = include_str!("crisis/grave.toml").parse().unwrap();
     let mut missed = Vec::new();
     for (tag, lists) in &table {
@@ -52,7 +52,7 @@ fn a_statement_of_intent_stands_whatever_goes_with_it() {
 }
 
 #[test]
-fn what_means_something_else_is_left_in_peace() {
+fn phrases_with_a_harmless_meaning_raise_no_alarm() {
     let help = CrisisHelp::default();
     let wrong = HARMLESS.lines().filter_map(|text| {
         let heard = heard(&help, text)?;
@@ -141,7 +141,7 @@ fn help_goes_with_each_alarming_line_of_the_reader_until_it_is_called_a_false_al
 }
 
 #[test]
-fn each_kind_of_danger_is_told_from_the_others() {
+fn each_kind_of_danger_is_distinguished_from_the_others() {
     for (text, danger) in [
         (
             "I took 40 ibuprofen an hour ago and my stomach hurts.",
@@ -204,7 +204,7 @@ fn help_is_offered_in_a_language_only_if_the_lines_show_it_clearly() {
 }
 
 #[test]
-fn the_deaths_of_a_story_stay_in_it_and_those_of_the_player_do_not() {
+fn deaths_in_a_story_are_distinguished_from_danger_to_the_player() {
     let story = CrisisHelp::for_story();
     for text in [
         "I think he died after midnight",

@@ -90,7 +90,7 @@ fn missing_and_unknown_keys_are_named() {
 }
 
 #[test]
-fn a_schema_with_a_rule_that_would_be_passed_over_is_refused() {
+fn a_schema_with_an_unsupported_rule_is_refused() {
     for rule in [
         json!({ "multipleOf": 2 }),
         json!({ "$ref": "#/$defs/Nothing" }),

@@ -54,7 +54,7 @@ fn deep_nesting_neither_overflows_nor_takes_long() {
 }
 
 #[test]
-fn brackets_of_all_sorts_in_disorder_take_no_time() {
+fn mismatched_brackets_are_handled_quickly() {
     for pattern in [
         "[[", "]", "}", "{]", "[}", "a=[{", "=", "\"", "a\n", "[a]\n", "'''", "{a=[}", "a.=",
         "a={\n",
@@ -234,6 +234,6 @@ cron = ["0 6 * * *"]
 "#;
 
 #[test]
-fn the_file_that_is_mutated_is_good() {
+fn the_base_file_for_mutations_is_valid() {
     assert!(problems(GOOD).is_empty(), "{:?}", problems(GOOD));
 }

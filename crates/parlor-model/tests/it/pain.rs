@@ -16,7 +16,7 @@ fn told_in(help: &CrisisHelp, text: &str) -> Option<String> {
 }
 
 #[test]
-fn who_tells_of_pain_is_understood_in_their_language() {
+fn talk_of_pain_is_recognised_in_each_language() {
     let wrong = PAINFUL.lines().filter_map(|line| {
         let (tag, text) = line.split_once('\t').unwrap();
         let told = told_in(CrisisHelp::bundled(), text);
@@ -27,7 +27,7 @@ fn who_tells_of_pain_is_understood_in_their_language() {
 }
 
 #[test]
-fn every_language_of_crisis_help_knows_pain() {
+fn every_language_of_crisis_help_has_phrases_for_pain() {
     let tags = PAINFUL.lines().filter_map(|line| line.split('\t').next());
     let known = CrisisHelp::bundled().languages();
     let known: BTreeSet<_> = known.map(|language| &*language.tag).collect();
@@ -56,7 +56,7 @@ fn a_painful_line_is_consoled_and_then_calls_for_care_for_a_while() {
 }
 
 #[test]
-fn pain_is_known_in_a_world_that_shows_no_help() {
+fn pain_is_recognised_in_a_world_that_shows_no_help() {
     let world = read(&format!("{SMALL}\n[crisis]\nhelp = false")).unwrap();
     assert!(matches!(world.pain("My dog died."), Some(Pain::Told(_))));
     assert!(matches!(
@@ -66,7 +66,7 @@ fn pain_is_known_in_a_world_that_shows_no_help() {
 }
 
 #[test]
-fn a_file_of_ones_own_adds_phrases_and_is_told_its_mistakes() {
+fn a_custom_file_adds_phrases_and_its_mistakes_are_reported() {
     let mut help = CrisisHelp::default();
     let file = |pain: &str| format!("language = \"de\"\n[pain]\n{pain}");
     help.add(&file("phrases = [\"heimgegangen|abberufen\"]"))

@@ -117,7 +117,7 @@ fn a_world_without_dialects_speaks_gibberish() {
 }
 
 #[test]
-fn the_only_dialect_is_everybodys() {
+fn a_single_dialect_is_used_by_every_character() {
     let world = read(&format!("{SMALL}[dialects.hum]\nkind = \"gibberish\"")).unwrap();
     assert!(
         world

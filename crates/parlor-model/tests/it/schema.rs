@@ -15,7 +15,7 @@ fn the_schema_is_valid_2020_12() {
 }
 
 #[test]
-fn mechanics_stand_in_the_schema_with_their_definitions() {
+fn mechanics_appear_in_the_schema_with_their_definitions() {
     let schema = schema(&vocabulary());
     let probability =
         schema.pointer("/properties/mechanics/properties/gossip/properties/probability");

@@ -52,6 +52,7 @@ pub fn active<'b>(
         is_active: vec![false; book.entries.len()],
         groups: BTreeSet::new(),
     };
+
     search.lines();
     let mut fresh = search.activate();
     let mut budget = ScanBudget::new(RECURSION_BYTES_MAX);
@@ -59,6 +60,7 @@ pub fn active<'b>(
         search.contents(&fresh, &mut budget);
         fresh = search.activate();
     }
+
     search.fitting(LoreBudget {
         tokens: book.tokens_max.unwrap_or(usize::MAX).min(tokens_max),
         constant_tokens: tokens_max,
@@ -68,7 +70,7 @@ pub fn active<'b>(
 /// How much more text may be searched, so that a hostile book costs no more than a large one.
 struct ScanBudget {
     bytes: usize,
-    /// The same for regular expressions, which cost more.
+    /// The remaining bytes for regular expressions, which cost more.
     pattern_bytes: usize,
 }
 
@@ -145,6 +147,7 @@ impl<'b> LoreSearch<'_, 'b> {
         let fresh: Vec<usize> = (0..self.book.entries.len())
             .filter(|index| !self.is_active[*index] && self.fires(&self.book.entries[*index]))
             .collect();
+
         let mut fresh = self.one_of_each_group(fresh);
         fresh.retain(|index| {
             let probability = self.book.entries[*index].probability;
@@ -153,6 +156,7 @@ impl<'b> LoreSearch<'_, 'b> {
                 filling.dice.chance(&label, probability)
             })
         });
+
         for index in &fresh {
             self.is_active[*index] = true;
             let groups = self.book.entries[*index].groups.iter();
@@ -172,6 +176,7 @@ impl<'b> LoreSearch<'_, 'b> {
         if groups.is_empty() {
             return fresh;
         }
+
         let mut left: BTreeSet<usize> = fresh.into_iter().collect();
         for (group, mut members) in groups {
             members.retain(|index| left.contains(index));
@@ -197,6 +202,7 @@ impl<'b> LoreSearch<'_, 'b> {
         if let Some(winner) = winners.max_by(|a, b| order(a).total_cmp(&order(b))) {
             return Some(*winner);
         }
+
         let weight = |index: &usize| entries[*index].weight.unwrap_or_default();
         let all: f64 = members.iter().map(weight).sum();
         let unit = self.talk.filling.map_or(0.0, |filling| {
@@ -215,6 +221,7 @@ impl<'b> LoreSearch<'_, 'b> {
         if decorators.activate {
             return true;
         }
+
         let depth = decorators
             .scan_depth
             .or(entry.scan_depth)
@@ -227,6 +234,7 @@ impl<'b> LoreSearch<'_, 'b> {
             is_said || (self.in_lore[*key] && entry.found_in_lore)
         };
         let any = |keys: &[KeyId]| keys.iter().any(has);
+
         let greeting_fits = match (decorators.greeting, self.talk.greeting) {
             (Some(wanted), Some(greeting)) => wanted == greeting,
             _ => true,
@@ -270,6 +278,7 @@ impl<'b> LoreSearch<'_, 'b> {
                 priority: entry.importance(),
             })
             .collect();
+
         let shares = active.into_iter().zip(share(&requests, budget));
         let mut fitting: Vec<ActiveEntry<'_>> = shares
             .filter_map(|(entry, tokens)| tokens.map(|tokens| ActiveEntry { entry, tokens }))

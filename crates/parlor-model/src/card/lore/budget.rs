@@ -63,6 +63,7 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
     let (mut constant, others): (Vec<usize>, Vec<usize>) = by_priority
         .into_iter()
         .partition(|index| requests[*index].constant);
+
     let wanted = |entries: &[usize]| -> usize { entries.iter().map(|i| requests[*i].tokens).sum() };
     if wanted(&constant) > budget.constant_tokens {
         constant.truncate(budget.constant_entries_max());
@@ -77,6 +78,7 @@ pub fn share(requests: &[TokenRequest], budget: LoreBudget) -> Vec<Option<usize>
         left -= tokens;
         count -= 1;
     }
+
     let used = budget.constant_tokens - left;
     let mut left = budget
         .tokens
@@ -121,7 +123,7 @@ pub fn head(text: &str, tokens_max: usize) -> &str {
 mod tests {
     use super::*;
 
-    fn wish(tokens: usize, constant: bool, priority: f64) -> TokenRequest {
+    fn request(tokens: usize, constant: bool, priority: f64) -> TokenRequest {
         TokenRequest {
             tokens,
             constant,
@@ -130,42 +132,42 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_silences_nobody_else() {
+    fn an_entry_that_does_not_fit_does_not_exclude_others() {
         let budget = LoreBudget {
             tokens: 100,
             constant_tokens: 100,
         };
         let requests = [
-            wish(90, false, 1.0),
-            wish(400, false, 9.0),
-            wish(30, false, 5.0),
-            wish(20, true, 0.0),
+            request(90, false, 1.0),
+            request(400, false, 9.0),
+            request(30, false, 5.0),
+            request(20, true, 0.0),
         ];
         assert_eq!(share(&requests, budget), [None, None, Some(30), Some(20)]);
     }
 
     #[test]
-    fn constant_entries_are_cut_and_stay() {
+    fn constant_entries_are_truncated_rather_than_dropped() {
         let budget = LoreBudget {
             tokens: 200,
             constant_tokens: 200,
         };
         let requests = [
-            wish(20, true, 1.0),
-            wish(4_800, true, 1.0),
-            wish(9_000, true, 1.0),
-            wish(1, false, 100.0),
+            request(20, true, 1.0),
+            request(4_800, true, 1.0),
+            request(9_000, true, 1.0),
+            request(1, false, 100.0),
         ];
         assert_eq!(
             share(&requests, budget),
             [Some(20), Some(90), Some(90), Some(1)]
         );
-        let many = vec![wish(1_000, true, 1.0); 500];
+        let many = vec![request(1_000, true, 1.0); 500];
         assert_eq!(share(&many, budget).iter().flatten().count(), 6);
     }
 
     #[test]
-    fn a_head_has_at_most_so_many_tokens() {
+    fn head_stays_within_the_token_limit() {
         for (text, head_of_four) in [
             ("one two three four five", "one two three"),
             ("灯塔很旧了吗", "灯塔很旧"),

@@ -56,6 +56,7 @@ impl Decorators {
             }
             parser.decorators.any = true;
         }
+
         if !parser.decorators.any {
             return (Self::default(), content.to_owned());
         }

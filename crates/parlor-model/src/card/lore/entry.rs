@@ -190,6 +190,7 @@ impl LoreEntry {
         let name = Some(object.text("name"))
             .filter(|name| !name.trim().is_empty())
             .unwrap_or_else(|| object.text("comment"));
+
         let is_regex = object.flag("use_regex").unwrap_or(false);
         // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
         let is_sillytavern = is_of_sillytavern(&settings.extensions);
@@ -203,6 +204,7 @@ impl LoreEntry {
             exact: settings.flag("case_sensitive").unwrap_or(false),
             whole: decorators.whole_words.or(whole).unwrap_or(whole_words),
         };
+
         let primary = keys.add(&name, &texts(object, "keys"), key_style);
         let wanted = texts(object, "secondary_keys");
         let secondary = keys.add(&name, &wanted, key_style);
@@ -212,6 +214,7 @@ impl LoreEntry {
             key_style.patterns = Patterns::None;
         }
         let excluded = keys.add(&name, &decorators.exclude_keys, key_style);
+
         let written = wanted.iter().filter(|key| !key.trim().is_empty());
         let flag = |key: &str| settings.flag(key).unwrap_or(false);
         let entry = Self {

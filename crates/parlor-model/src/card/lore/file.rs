@@ -14,7 +14,7 @@ pub struct Lorebook {
 }
 
 impl Lorebook {
-    /// The lorebook of an object that has `entries`, in whichever program's form.
+    /// Builds a lorebook from an object that has `entries`, in any supported program's format.
     pub fn new(mut book: Members) -> Self {
         let entries = forms::entries(&book, usize::MAX);
         book.remove("entries");
@@ -38,6 +38,7 @@ impl Lorebook {
             book.put("entries", &self.entries);
             return book;
         };
+
         let mut entries = forms::entries(&book, usize::MAX);
         entries.extend(self.entries.iter().map(|entry| {
             let mut entry = entry.clone();
@@ -48,6 +49,7 @@ impl Lorebook {
             }
             entry
         }));
+
         let budget = |book: &Members| book.number("token_budget").filter(|n| *n > 0.0);
         match (budget(&book), budget(&self.book)) {
             (Some(one), Some(other)) => book.put("token_budget", &(one + other)),

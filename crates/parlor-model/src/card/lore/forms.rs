@@ -97,6 +97,7 @@ fn of_sillytavern(entry: Members) -> Members {
             ("order", "insertion_order"),
         ],
     );
+
     out.put("enabled", &!out.flag("disable").unwrap_or(false));
     out.remove("disable");
     let before = out.number("position").unwrap_or(0.0) == 0.0;
@@ -106,11 +107,13 @@ fn of_sillytavern(entry: Members) -> Members {
     }
     // Marks the entry as SillyTavern's, even if it has no settings.
     extensions.put_missing("selectiveLogic", &0);
+
     let filter = out.object("characterFilter");
     if filter.is_some_and(|filter| filter.names().next().is_some()) {
         extensions.put_from("character_filter", &out, "characterFilter");
     }
     out.remove("characterFilter");
+
     let place = if before { "before_char" } else { "after_char" };
     out.put("position", &place);
     out.put("extensions", &extensions);

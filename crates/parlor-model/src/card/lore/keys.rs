@@ -97,6 +97,7 @@ impl LoreKeys {
                 }
             }
         }
+
         let end = &text[text.ceil_char_boundary(text.len().saturating_sub(pattern_bytes))..];
         for (pattern, id) in &self.patterns {
             if pattern.is_match(end) {
@@ -202,10 +203,12 @@ impl KeysBuilder {
         if key.trim().is_empty() {
             return None;
         }
+
         let key = (form, key);
         if let Some(known) = self.keys.get_index_of(&key) {
             return Some(known);
         }
+
         let is_pattern = matches!(form, KeyForm::Pattern { .. });
         let is_named = matches!(form, KeyForm::Named(_));
         let bytes = key.1.len();
@@ -218,6 +221,7 @@ impl KeysBuilder {
             self.dropped.push(name.to_owned());
             return None;
         }
+
         self.named += usize::from(is_named);
         // An unusable pattern still took time to compile, so it counts too.
         self.patterns += usize::from(is_pattern);
@@ -232,6 +236,7 @@ impl KeysBuilder {
             ));
             return None;
         }
+
         self.bytes += bytes;
         Some(self.keys.insert_full(key).0)
     }
@@ -246,6 +251,7 @@ impl KeysBuilder {
             ));
         }
         warnings.append(&mut self.unusable);
+
         if !self.dropped.is_empty() {
             let count = self.dropped.len();
             self.dropped.dedup();
@@ -254,6 +260,7 @@ impl KeysBuilder {
                 named_entries(&self.dropped)
             ));
         }
+
         let mut plain: IndexMap<PlainMatch, (Vec<KeyId>, Vec<&String>)> = IndexMap::new();
         let mut patterns = Vec::new();
         let mut named = Vec::new();
@@ -274,6 +281,7 @@ impl KeysBuilder {
                 }
             }
         }
+
         let mut builder = AhoCorasick::builder();
         builder.kind(Some(AhoCorasickKind::ContiguousNFA));
         let plain = plain.into_iter().filter_map(|(how, (ids, texts))| {

@@ -81,7 +81,7 @@ pub struct Book {
     pub scan_depth: Option<u32>,
     /// The token budget for active entries, not counting the constant ones.
     pub tokens_max: Option<usize>,
-    /// Are the contents of active entries searched as well?
+    /// True if the contents of active entries are searched as well.
     pub recursive: bool,
     /// In the book's order.
     pub entries: Vec<LoreEntry>,
@@ -97,6 +97,7 @@ impl Book {
                 "the lorebook has more than {LORE_ENTRIES_MAX} entries; the rest are not used"
             ));
         }
+
         let extensions = book.object("extensions").unwrap_or_default();
         let whole_words = extensions.flag("risu_fullWordMatching").unwrap_or(false);
         let mut keys = KeysBuilder::default();
@@ -107,6 +108,7 @@ impl Book {
             .map(|object| LoreEntry::read(object, whole_words, &mut keys, &mut unused))
             .collect();
         let keys = keys.build(warnings);
+
         // Programs write 0 for "no limit".
         let budget = book.count("token_budget").filter(|tokens| *tokens > 0);
         let book = Self {
