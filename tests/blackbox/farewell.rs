@@ -37,7 +37,11 @@ const EXPORTED: [(&str, &str); 20] = [
     ("sessions", "sessions"),
 ];
 /// Tables that name people and hold nothing of theirs. Whoever adds one says here why.
-const NOT_EXPORTED: [(&str, &str); 7] = [
+const NOT_EXPORTED: [(&str, &str); 8] = [
+    (
+        "person_uses",
+        "only the time at which they last used a world, which retention reads",
+    ),
     (
         "care_stretches",
         "how long answers stay gentle; it has none of their words, and follows from lines that are exported",

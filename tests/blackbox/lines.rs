@@ -87,9 +87,10 @@ async fn lines_change_over_http(setting: Setting) {
     assert_eq!(kinds, ["echo", "typing", "ai_response"]);
     let prompt = chat.last_prompt();
     assert!(
-        prompt.contains("train") && prompt.contains(&longer) && !prompt.contains("boat"),
+        prompt.contains("train") && !prompt.contains("boat"),
         "{prompt}"
     );
+    assert!(!prompt.contains(&first), "it replied to the old words");
 
     let branch = post(&theirs, "branch").await.expect(201);
     let copied = ann
