@@ -326,6 +326,11 @@ fn deleting_a_long_talk_withholds_its_names_and_facts_but_not_every_word_of_it()
             User,
             "Later we cooked dinner with garlic, onions, peppers and rice for my sister Ottilie.",
         ),
+        (
+            1,
+            User,
+            "Tomorrow we paint the attic, the cellar and the garage.",
+        ),
         (1, User, "I have diabetes."),
         (2, User, "Hello."),
         (2, Ai, "The dragon lands by the river."),
