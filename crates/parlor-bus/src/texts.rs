@@ -18,6 +18,7 @@ pub(crate) fn undeclared(inbox: &str) -> PortError {
 }
 
 /// The error for sending to a missing inbox that only its consumer may create.
+#[cfg(any(feature = "amqp", feature = "kafka"))]
 pub(crate) fn absent(inbox: &str) -> PortError {
     let why = "its consumer has left, or has not created it yet";
     PortError::terminal(&format!("inbox '{inbox}' does not exist"), why)
