@@ -1,5 +1,8 @@
 //! The flags that set settings, and the one that names a server.
 
+// The doc comments here are the text of `--help`, in which brackets mark optional parts.
+#![allow(rustdoc::broken_intra_doc_links, rustdoc::bare_urls)]
+
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 use std::net::SocketAddr;

@@ -1,6 +1,6 @@
 //! `parlor top`: shows a running server's activity on a terminal.
 //!
-//! The screen is a [`Board`], changed by keys and by [`ServerUpdate`]; [`view`] draws it, and [`ApiClient`] fetches
+//! The screen is a `Board`, changed by keys and by `ServerUpdate`; `view` draws it, and `ApiClient` fetches
 //! the data for the current view.
 
 mod board;

@@ -23,7 +23,7 @@ decode_fields! {
     TalkParticipant: companion, character, name, opinion, before, after;
 }
 
-/// Without its participants and lines, which [`complete`] adds.
+/// Without its participants and lines, which `complete` adds.
 impl DecodeRow for TalkRecord {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         let (conversation, details, read_at) = DecodeRow::decode(row)?;
