@@ -1,6 +1,6 @@
 //! A talk's events as a stream.
 
-use super::lines::{SeatView, TalkLine};
+use super::lines::{ParlorLine, SeatView};
 use futures::Stream;
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_talks::{SubscriptionEvent, TalkSubscription};
@@ -17,9 +17,9 @@ const QUEUED_MAX: usize = 1_024;
 #[non_exhaustive]
 pub enum TalkEvent {
     /// A new line that the person has said or heard. Lines come in their order, each once.
-    Line(TalkLine),
+    Line(ParlorLine),
     /// An earlier line was edited, regenerated or deleted, and is now this.
-    Changed(TalkLine),
+    Changed(ParlorLine),
     /// A character has begun to write.
     Typing { from: String },
     /// A piece of the line that a character is writing. The whole line follows, and may differ from its pieces.

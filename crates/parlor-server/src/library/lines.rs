@@ -12,7 +12,7 @@ use uuid::Uuid;
 /// A line that was said in a talk, or something that happened in it.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
-pub struct TalkLine {
+pub struct ParlorLine {
     pub id: Uuid,
     /// Its position in the talk, from 1. In a room, the lines that the person did not hear count too.
     pub order: u32,
@@ -67,7 +67,7 @@ impl SeatView {
         }
     }
 
-    pub(super) fn show(&self, named: &NamedRoomLine) -> TalkLine {
+    pub(super) fn show(&self, named: &NamedRoomLine) -> ParlorLine {
         let line = &named.line;
         let own_name = self
             .name_in_chat
@@ -84,7 +84,7 @@ impl SeatView {
             arguments: action.arguments.clone(),
         });
 
-        TalkLine {
+        ParlorLine {
             id: line.id.0,
             order: line.order,
             from: own_name.unwrap_or(&named.from).to_string(),

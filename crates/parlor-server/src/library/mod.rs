@@ -12,6 +12,6 @@ mod tests;
 pub use embedded::{Parlor, ParlorBuilder};
 pub use error::ParlorError;
 pub use events::{TalkEvent, TalkEvents};
-pub use lines::{CharacterAction, TalkLine};
+pub use lines::{CharacterAction, ParlorLine};
 pub use own_dialect::{DialectFact, DialectRequest};
 pub use people::{NewTalk, ParlorPerson, ParlorTalks, TalkHandle};

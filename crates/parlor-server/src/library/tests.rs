@@ -10,7 +10,7 @@ async fn start(directory: &TempDir, world: &str) -> Parlor {
     builder.start().await.unwrap()
 }
 
-fn texts(lines: &[TalkLine]) -> Vec<&str> {
+fn texts(lines: &[ParlorLine]) -> Vec<&str> {
     lines.iter().map(|line| line.text.as_str()).collect()
 }
 

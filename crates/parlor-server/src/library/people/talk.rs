@@ -2,7 +2,7 @@
 
 use super::{LibraryParts, ParlorPerson, new_fact};
 use crate::library::lines::SeatView;
-use crate::library::{ParlorError, TalkEvents, TalkLine};
+use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::room::{RoomLine, TalkChange};
 use parlor_model::{ConversationId, LineEdit, MessageId};
 use parlor_ports::chat::Visitor;
@@ -53,12 +53,12 @@ impl TalkHandle {
 
     /// Says a line, and waits for all the answers that follow from it. A room has none if no character felt addressed.
     /// If you cancel the call, the line may still be said and answered.
-    pub async fn say(&self, text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+    pub async fn say(&self, text: &str) -> Result<Vec<ParlorLine>, ParlorError> {
         self.say_to(&[], text).await
     }
 
     /// Like [`Self::say`], but only the named members of a room hear it.
-    pub async fn whisper(&self, to: &[&str], text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+    pub async fn whisper(&self, to: &[&str], text: &str) -> Result<Vec<ParlorLine>, ParlorError> {
         if to.is_empty() {
             return Err(ParlorError::Invalid(
                 "name who is to hear the whisper".to_owned(),
@@ -67,7 +67,7 @@ impl TalkHandle {
         self.say_to(to, text).await
     }
 
-    async fn say_to(&self, to: &[&str], text: &str) -> Result<Vec<TalkLine>, ParlorError> {
+    async fn say_to(&self, to: &[&str], text: &str) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let line = SentRoomLine {
             id: MessageId((parts.talks.ids)()),
@@ -81,7 +81,7 @@ impl TalkHandle {
     }
 
     /// Has a character write another version of this line, and returns it.
-    pub async fn regenerate(&self, line: Uuid) -> Result<Vec<TalkLine>, ParlorError> {
+    pub async fn regenerate(&self, line: Uuid) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let command = TalkCommand::Regenerate(MessageId(line));
         self.ask(parts, visitor, SeatRequest::Command(command))
@@ -94,7 +94,7 @@ impl TalkHandle {
         parts: Arc<LibraryParts>,
         visitor: Visitor,
         request: SeatRequest,
-    ) -> Result<Vec<TalkLine>, ParlorError> {
+    ) -> Result<Vec<ParlorLine>, ParlorError> {
         let id = self.id;
         let asking = tokio::spawn(async move {
             let subscribed = parts
@@ -123,12 +123,12 @@ impl TalkHandle {
     }
 
     /// Everything that the person has said and heard here, oldest first.
-    pub async fn lines(&self) -> Result<Vec<TalkLine>, ParlorError> {
+    pub async fn lines(&self) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let talk = self.stored(&parts).await?;
         let reader = SeatView::new(&parts.talks.worlds, &talk.room, &visitor);
 
-        let mut all: Vec<TalkLine> = Vec::new();
+        let mut all: Vec<ParlorLine> = Vec::new();
         loop {
             let page = LinePage {
                 after: all.last().map(|line| line.order),
@@ -199,7 +199,7 @@ impl TalkHandle {
         self.command(TalkCommand::Stop).await
     }
 
-    /// Says that the [help](TalkLine::help) was not needed, so that the characters answer as usual again.
+    /// Says that the [help](ParlorLine::help) was not needed, so that the characters answer as usual again.
     pub async fn dismiss_alarm(&self) -> Result<(), ParlorError> {
         self.command(TalkCommand::FalseAlarm).await
     }
@@ -284,7 +284,7 @@ async fn wait_for(
 }
 
 /// The help that belongs to the person's own line goes with the first answer, because the caller gets only those.
-fn answers_with_help(awaited: &AwaitedAnswer, reader: &SeatView) -> Vec<TalkLine> {
+fn answers_with_help(awaited: &AwaitedAnswer, reader: &SeatView) -> Vec<ParlorLine> {
     let mut answers: Vec<_> = awaited
         .answers
         .iter()
