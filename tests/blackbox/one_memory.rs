@@ -206,7 +206,7 @@ fn repeat_ottilie(chat: &ModelChat) {
 }
 
 #[tokio::test]
-async fn what_a_guest_takes_back_leaves_the_other_persons_talks_too() {
+async fn deleting_an_account_or_a_notebook_entry_withholds_answers_to_other_people() {
     let chat = start(Setting::Embedded).await;
     repeat_ottilie(&chat);
     for (round, deletes_account) in [true, false].into_iter().enumerate() {
@@ -237,7 +237,7 @@ async fn what_a_guest_takes_back_leaves_the_other_persons_talks_too() {
 }
 
 #[tokio::test]
-async fn deleting_a_talk_withholds_nothing_in_a_blank_one() {
+async fn deleting_a_talk_withholds_no_answers_in_a_talk_that_began_blank() {
     let chat = start(Setting::Embedded).await;
     chat.provider.reply_with(|_| "Ottilie, then.".to_owned());
     let ann = Guest::up(&chat.api, "Ann").await;

@@ -314,7 +314,7 @@ fn an_answer_drew_on_a_line_if_it_replies_to_it_or_repeats_a_word_that_it_introd
 }
 
 #[test]
-fn deleting_a_long_talk_withholds_its_names_and_facts_but_not_every_word_of_it() {
+fn after_a_long_talk_is_deleted_a_single_uncommon_word_is_not_an_echo() {
     let index = index_of(&[
         (
             1,
