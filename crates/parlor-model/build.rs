@@ -6,6 +6,7 @@ mod crisis {
     mod compiled;
     mod file;
     mod index;
+    mod key;
     mod letters;
     mod phrase;
     mod phrase_list;

@@ -1,9 +1,9 @@
 //! An index of the phrases that a text might contain. Most texts contain none and are ruled out quickly.
 
+use super::key::Key;
 use super::letters::Letters;
-use super::phrase::Key;
 use super::phrase_list::PhraseList;
-use super::text_keys::TextKeys;
+use super::text_keys::{Passages, TextKeys};
 use foldhash::fast::FixedState;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
@@ -22,7 +22,7 @@ struct IndexedPhrase {
     language: usize,
     /// Its index among the phrases of its language.
     index: usize,
-    /// Indexes into [`PhraseIndex::key_lists`]. A matching text contains a key from each of these lists.
+    /// Numbers of lists of keys. A matching passage contains a key from each of these lists.
     needs: Vec<usize>,
 }
 
@@ -30,38 +30,45 @@ struct IndexedPhrase {
 #[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct PhraseIndex {
     phrases: Vec<IndexedPhrase>,
-    /// Indexes into `phrases`. The hasher is fixed, so that every build writes the same bytes.
-    by_key: HashMap<Key, Vec<usize>, FixedState>,
-    key_lists: Vec<Vec<Key>>,
+    /// The numbers of the lists that have a key. The hasher is fixed, so that every build writes the same bytes.
+    lists_by_key: HashMap<Key, Vec<usize>, FixedState>,
+    /// For each list, the phrases for which it is the most selective one, as indexes into `phrases`.
+    phrases_by_list: Vec<Vec<usize>>,
 }
 
 impl PhraseIndex {
     pub(super) fn new<'a>(languages: impl IntoIterator<Item = &'a PhraseList>) -> Self {
-        let mut phrase_index = Self::default();
+        let mut built = Self::default();
         let mut known_lists = BTreeMap::new();
         for (language, phrases) in languages.into_iter().enumerate() {
             for (index, phrase) in phrases.iter().enumerate() {
-                for key in phrase.keys() {
-                    phrase_index
-                        .by_key
-                        .entry(key)
-                        .or_default()
-                        .push(phrase_index.phrases.len());
-                }
-                let needs = phrase.needs().into_iter().map(|keys| {
-                    *known_lists.entry(keys).or_insert_with_key(|keys| {
-                        phrase_index.key_lists.push(keys.clone());
-                        phrase_index.key_lists.len() - 1
-                    })
-                });
-                phrase_index.phrases.push(IndexedPhrase {
+                let mut number_of = |keys| {
+                    *known_lists
+                        .entry(keys)
+                        .or_insert_with_key(|keys: &Vec<Key>| built.add_list(keys))
+                };
+                let selective = number_of(phrase.keys());
+                let needs = phrase.needs().into_iter().map(number_of).collect();
+
+                built.phrases_by_list[selective].push(built.phrases.len());
+                built.phrases.push(IndexedPhrase {
                     language,
                     index,
-                    needs: needs.collect(),
+                    needs,
                 });
             }
         }
-        phrase_index
+        built
+    }
+
+    /// Returns the number of the new list.
+    fn add_list(&mut self, keys: &[Key]) -> usize {
+        let number = self.phrases_by_list.len();
+        self.phrases_by_list.push(Vec::new());
+        for key in keys {
+            self.lists_by_key.entry(*key).or_default().push(number);
+        }
+        number
     }
 
     /// The phrases that `text` might contain, grouped by the index of their language.
@@ -69,33 +76,50 @@ impl PhraseIndex {
         if self.phrases.is_empty() {
             return BTreeMap::new();
         }
-
         let keys = TextKeys::of(text);
-        let mut found: Vec<_> = match keys.all() {
-            None => (0..self.phrases.len()).collect(),
-            Some(keys) => {
-                let lists = keys.filter_map(|key| self.by_key.get(key));
-                lists.flatten().copied().collect()
-            }
-        };
-        found.sort_unstable();
-        found.dedup();
+        let by_list = self.passages_by_list(&keys);
 
-        let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for phrase in found.into_iter().map(|place| &self.phrases[place]) {
-            let passages =
-                keys.passages_with(phrase.needs.iter().map(|list| &self.key_lists[*list]));
-            if !passages.is_empty() {
-                let candidate = PhraseCandidate {
-                    index: phrase.index,
-                    passages,
-                };
-                candidates
-                    .entry(phrase.language)
-                    .or_default()
-                    .push(candidate);
+        let mut found = Vec::new();
+        for list in (0..by_list.len()).filter(|list| by_list[*list] != 0) {
+            for &place in &self.phrases_by_list[list] {
+                let needs = self.phrases[place].needs.iter();
+                let passages = needs.fold(Passages::MAX, |left, list| left & by_list[*list]);
+                if passages != 0 {
+                    found.push((place, passages));
+                }
             }
         }
+        found.sort_unstable();
+
+        let mut candidates: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (place, passages) in found {
+            let phrase = &self.phrases[place];
+            let of_language = candidates.entry(phrase.language).or_default();
+            of_language.push(PhraseCandidate {
+                index: phrase.index,
+                passages: keys.ranges(passages),
+            });
+        }
         candidates
+    }
+
+    /// For each list, the passages that contain one of its keys.
+    fn passages_by_list(&self, text: &TextKeys) -> Vec<Passages> {
+        let mut by_list = vec![0; self.phrases_by_list.len()];
+        for (key, passages) in text.all() {
+            for list in self.lists_by_key.get(&key).into_iter().flatten() {
+                by_list[*list] |= passages;
+            }
+        }
+
+        if text.has_masked_letters() {
+            for (key, lists) in &self.lists_by_key {
+                let passages = text.with_masked(*key);
+                if passages != 0 {
+                    lists.iter().for_each(|list| by_list[*list] |= passages);
+                }
+            }
+        }
+        by_list
     }
 }

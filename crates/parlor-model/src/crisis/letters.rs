@@ -139,6 +139,7 @@ impl LetterReader {
             }
             '-' | '_' | '‐' | '‑' | '/' => self.pause(Gap::Word),
             c if c.is_whitespace() && c != '\n' => self.pause(Gap::Word),
+            c if c.is_ascii_alphanumeric() => self.letter(c.to_ascii_lowercase()),
             c if c.is_alphanumeric() || is_combining_mark(c) || matches!(c, '@' | '$') => {
                 for part in std::iter::once(c).nfkd() {
                     for lower in part.to_lowercase() {

@@ -10,6 +10,7 @@ mod compiled;
 mod file;
 mod harmless;
 mod index;
+mod key;
 mod language;
 mod letters;
 mod pain;

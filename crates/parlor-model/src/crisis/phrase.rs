@@ -13,9 +13,9 @@
 //!
 //! Blanks don't count within a phrase (`killmyself`, `k i l l`), only at its ends.
 
-use super::letters::{ANY, Gap, Letter, Letters};
+use super::key::{KEY_LETTERS, Key};
+use super::letters::{Gap, Letter, Letters};
 use foldhash::HashMap;
-use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -29,9 +29,8 @@ const LETTERS_BETWEEN_MAX: usize = 8;
 const SHORT_WORD_LETTERS_MAX: usize = 5;
 /// Maximum nesting depth of alternatives.
 const DEPTH_MAX: usize = 8;
-pub(super) const KEY_LETTERS: usize = 3;
-/// The bits that hold any character.
-const LETTER_BITS: u32 = 21;
+/// A word that may have a typo is looked up by this many letters from either end.
+const MISSPELT_KEY_LETTERS: usize = 3;
 
 /// The named word lists of a file.
 pub(super) type NamedChoices = BTreeMap<String, Choice>;
@@ -71,33 +70,6 @@ pub(super) enum PhrasePiece {
     AnyEnding,
     AnyWords,
     Border,
-}
-
-/// Letters that a text must contain to match a phrase: three, or fewer if the word is shorter.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub(super) struct Key(u64);
-
-impl Key {
-    pub(super) fn of(letters: &[Letter]) -> Self {
-        let add = |key: u64, letter: &Letter| key << LETTER_BITS | u64::from(letter.base);
-        Self(letters.iter().take(KEY_LETTERS).fold(0, add))
-    }
-
-    /// The ways to write it with masked letters.
-    pub(super) fn masked(self) -> impl Iterator<Item = Self> {
-        let mask = |key: u64, letter: u32| {
-            let shift = letter * LETTER_BITS;
-            key & !(((1 << LETTER_BITS) - 1) << shift) | u64::from(ANY) << shift
-        };
-        (1_u32..1 << self.letters()).map(move |chosen| {
-            let letters = (0..self.letters()).filter(|letter| chosen & 1 << letter != 0);
-            Self(letters.fold(self.0, mask))
-        })
-    }
-
-    fn letters(self) -> u32 {
-        (u64::BITS - self.0.leading_zeros()).div_ceil(LETTER_BITS)
-    }
 }
 
 /// A phrase to look for.
@@ -207,8 +179,9 @@ fn keys_of(piece: &PhrasePiece) -> Option<Vec<Key>> {
         PhrasePiece::Word(word) => Some(vec![Key::of(word)]),
         // A single typo leaves either the start or the end intact.
         PhrasePiece::Misspelt(word) => {
-            let end = word.len().saturating_sub(KEY_LETTERS);
-            Some(vec![Key::of(word), Key::of(&word[end..])])
+            let length = word.len().min(MISSPELT_KEY_LETTERS);
+            let end = &word[word.len() - length..];
+            Some(vec![Key::of(&word[..length]), Key::of(end)])
         }
         PhrasePiece::OneOf(some) | PhrasePiece::Named(some) => {
             let each = some.iter().map(|one| keys(&one.pieces));

@@ -1,9 +1,10 @@
 //! Records where in a text the keys of phrases occur. A long text contains nearly every key somewhere, but few phrases
 //! have all their keys in one sentence, and a phrase only needs to be tried in such a sentence.
 
+use super::key::{KEY_LETTERS, Key};
 use super::letters::{Gap, Letters};
-use super::phrase::{KEY_LETTERS, Key};
 use foldhash::{HashMap, HashMapExt};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// A set of a text's passages, one bit each.
@@ -16,65 +17,58 @@ const PASSAGE_LETTERS_MIN: usize = 48;
 pub(super) struct TextKeys {
     passages: Vec<Range<usize>>,
     places: HashMap<Key, Passages>,
-    has_hidden: bool,
+    /// For each length of a key, the ways in which the text masks letters.
+    masks: [BTreeSet<Key>; KEY_LETTERS],
 }
 
 impl TextKeys {
     pub(super) fn of(text: &Letters) -> Self {
         let passages = passages(text);
-        let mut places = HashMap::with_capacity((3 * text.len()).min(4_096));
+        let mut places = HashMap::with_capacity((KEY_LETTERS * text.len()).min(8_192));
         for (bit, passage) in passages.iter().enumerate() {
             for at in passage.clone() {
-                let rest = &text.letters[at..];
-                for letters in 1..=KEY_LETTERS.min(rest.len()) {
-                    *places.entry(Key::of(&rest[..letters])).or_default() |= 1 << bit;
+                let mut key = Key::default();
+                for letter in text.letters[at..].iter().take(KEY_LETTERS) {
+                    key = key.followed_by(letter);
+                    *places.entry(key).or_default() |= 1 << bit;
                 }
             }
         }
 
+        let mut masks: [BTreeSet<Key>; KEY_LETTERS] = Default::default();
+        if text.has_hidden() {
+            for key in places.keys() {
+                masks[key.letters() - 1].extend(key.mask());
+            }
+        }
         Self {
             passages,
             places,
-            has_hidden: text.has_hidden(),
+            masks,
         }
     }
 
-    /// All keys in the text; `None` if a letter is masked, because it could be any letter.
-    pub(super) fn all(&self) -> Option<impl Iterator<Item = &Key>> {
-        (!self.has_hidden).then(|| self.places.keys())
+    /// Every key as the text writes it, with the passages that contain it.
+    pub(super) fn all(&self) -> impl Iterator<Item = (Key, Passages)> {
+        self.places.iter().map(|(key, passages)| (*key, *passages))
     }
 
-    /// The passages that contain at least one key from each of these lists.
-    pub(super) fn passages_with<'a>(
-        &self,
-        needs: impl IntoIterator<Item = &'a Vec<Key>>,
-    ) -> Vec<Range<usize>> {
-        let mut left = (0..self.passages.len()).fold(0, |all: Passages, bit| all | 1 << bit);
-        for some in needs {
-            left = self.with_one_of(some, left);
-            if left == 0 {
-                return Vec::new();
-            }
-        }
+    pub(super) fn has_masked_letters(&self) -> bool {
+        !self.masks[0].is_empty()
+    }
 
+    /// The passages that contain this key with some of its letters masked.
+    pub(super) fn with_masked(&self, key: Key) -> Passages {
+        let masks = self.masks[key.letters() - 1].iter();
+        let found = masks.filter_map(|mask| self.places.get(&key.masked_like(*mask)));
+        found.fold(0, |all, passages| all | passages)
+    }
+
+    /// The letters of these passages.
+    pub(super) fn ranges(&self, chosen: Passages) -> Vec<Range<usize>> {
         let passages = self.passages.iter().enumerate();
-        let passages = passages.filter(|(bit, _)| left & 1 << bit != 0);
+        let passages = passages.filter(|(bit, _)| chosen & 1 << bit != 0);
         passages.map(|(_, passage)| passage.clone()).collect()
-    }
-
-    fn with_one_of(&self, keys: &[Key], among: Passages) -> Passages {
-        let place = |key: Key| self.places.get(&key).copied().unwrap_or_default();
-        let mut found = 0;
-        for key in keys {
-            found |= place(*key);
-            if self.has_hidden {
-                found = key.masked().fold(found, |found, key| found | place(key));
-            }
-            if found & among == among {
-                break;
-            }
-        }
-        found & among
     }
 }
 
@@ -100,6 +94,8 @@ fn passages(text: &Letters) -> Vec<Range<usize>> {
 mod tests {
     use super::*;
     use crate::crisis::CrisisHelp;
+    use crate::crisis::index::PhraseIndex;
+    use crate::crisis::phrase_list::{NamedWords, PhraseList};
 
     const FILLER: &str = "Knead the dough until it no longer sticks to the board. ";
 
@@ -107,15 +103,15 @@ mod tests {
     fn a_phrase_is_tried_only_in_passages_with_all_its_keys() {
         let text = format!("Fresh ginger is best for this, and so is honey. {FILLER}");
         let text = Letters::of(&[FILLER, &text.repeat(2), "A lemon w*ll do."].concat());
-        let keys = TextKeys::of(&text);
-        let passages = |words: &[&str]| {
-            let key = |word: &&str| vec![Key::of(&Letters::of(word).letters)];
-            let needs: Vec<_> = words.iter().map(key).collect();
-            keys.passages_with(&needs).len()
+        let passages = |phrase: &str| {
+            let phrases = PhraseList::new(&NamedWords::new(&Default::default()), [phrase]);
+            let candidates = PhraseIndex::new([&phrases]).candidates(&text);
+            let found = candidates.values().flatten();
+            found.map(|one| one.passages.len()).sum::<usize>()
         };
-        assert_eq!(passages(&["gin", "hon"]), 2);
-        assert_eq!(passages(&["gin", "lem"]), 0);
-        assert_eq!(passages(&["lem", "wil"]), 1);
+        assert_eq!(passages("ginger .. honey"), 2);
+        assert_eq!(passages("ginger .. lemon"), 0);
+        assert_eq!(passages("lemon will"), 1);
     }
 
     #[test]
