@@ -4,6 +4,7 @@ use crate::fault::{Fault, Result};
 use crate::options::{Location, SqliteOptions};
 use parking_lot::Mutex;
 use parlor_model::private;
+use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::ffi::OsString;
 use std::fs::OpenOptions;
@@ -61,7 +62,7 @@ pub(crate) fn writer(options: &SqliteOptions) -> Result<Connection> {
     pragma(&conn, "secure_delete", 1)?;
     pragma(&conn, "wal_autocheckpoint", LOG_PAGES_MAX)?;
     pragma(&conn, "journal_size_limit", LOG_BYTES_KEPT)?;
-    conn.set_prepared_statement_cache_capacity(STATEMENTS_MAX);
+    keep_statements(&conn)?;
     Ok(conn)
 }
 
@@ -74,8 +75,16 @@ pub(crate) fn reader(path: &Path) -> Result<Connection> {
          PRAGMA temp_store = MEMORY;
          PRAGMA foreign_keys = ON;"
     ))?;
-    conn.set_prepared_statement_cache_capacity(STATEMENTS_MAX);
+    keep_statements(&conn)?;
     Ok(conn)
+}
+
+/// Makes a connection parse and plan each statement only once. By default, SQLite does so again whenever a value is
+/// bound that might change the plan, such as that of `LIMIT`.
+fn keep_statements(conn: &Connection) -> Result<()> {
+    conn.set_prepared_statement_cache_capacity(STATEMENTS_MAX);
+    conn.set_db_config(DbConfig::SQLITE_DBCONFIG_ENABLE_QPSG, true)?;
+    Ok(())
 }
 
 /// The connection that erases deleted data. Its temporary tables are files, since they can be as large as the database.
