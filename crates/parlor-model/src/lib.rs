@@ -53,6 +53,7 @@ pub mod spelling;
 pub mod talk;
 pub mod talk_options;
 pub mod text;
+pub mod text_cache;
 mod token_count;
 mod token_price;
 pub mod trace;

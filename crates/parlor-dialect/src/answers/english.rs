@@ -38,11 +38,12 @@ pub(super) struct English {
 impl English {
     /// The word that `typed` is a slip for.
     pub(super) fn meant_by(&self, typed: &str) -> Option<&str> {
-        let mut words = self.often_mistyped.iter().map(String::as_str);
+        let words = self.often_mistyped.iter().map(String::as_str);
         if words.clone().any(|word| word == typed) {
             return None;
         }
-        words.find(|word| is_slip(typed.as_bytes(), word.as_bytes()))
+        let mut as_long = words.filter(|word| word.len().abs_diff(typed.len()) <= 1);
+        as_long.find(|word| is_slip(typed.as_bytes(), word.as_bytes()))
     }
 }
 

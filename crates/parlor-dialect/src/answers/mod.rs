@@ -7,7 +7,7 @@
 //! A script can't tell a grave line from a harmless one. So it never repeats a person's words, and what it has not
 //! understood gets only a plain, attentive answer.
 //!
-//! Nothing is kept from one line to the next: what the person has [`told`] is read from the prompt's lines and
+//! An answer depends on its prompt alone: what the person has [`told`] is collected from the prompt's lines and
 //! memories.
 
 mod caution;
@@ -24,6 +24,7 @@ use clauses::{NamesAround, TypedClause, text_of, words_of};
 use foldhash::HashMap;
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
+use parlor_model::text_cache::TextCache;
 use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
     Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
@@ -32,6 +33,7 @@ use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
 use std::sync::Arc;
+use told::ToldByLine;
 use uuid::Uuid;
 
 /// A sentence is said this often in a talk, and no more while there is another.
@@ -45,6 +47,10 @@ const SMALL_TALK: [&str; 30] = [
     "introduced", "not-sure", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
     "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about",
 ];
+
+/// The sizes of the caches of analysed lines. The first is enough for the latest lines of a few thousand talks.
+const TOLD_BYTES_MAX: usize = 24 << 20;
+const QUESTIONS_BYTES_MAX: usize = 1 << 20;
 
 /// The answer to `not-sure` in a world that has none.
 const NOT_SURE: &str = "I'm not sure any more. Will you tell me again?";
@@ -61,6 +67,9 @@ pub(crate) struct AnswerBook {
     by_word: HashMap<String, Option<Arc<Character>>>,
     /// The names of the places, by slug.
     places: HashMap<Slug, String>,
+    told_by_lines: TextCache<Arc<ToldByLine>>,
+    /// Whether a line asks what the speaker remembers.
+    asks_back: TextCache<bool>,
 }
 
 impl AnswerBook {
@@ -94,6 +103,8 @@ impl AnswerBook {
             places: places
                 .map(|it| (it.slug.clone(), it.name.to_string()))
                 .collect(),
+            told_by_lines: TextCache::new(TOLD_BYTES_MAX, |told| told.bytes()),
+            asks_back: TextCache::new(QUESTIONS_BYTES_MAX, |_| 0),
         })
     }
 
@@ -332,7 +343,9 @@ impl Dialect for AnsweringDialect {
         let asks_back = |clause: &TypedClause| {
             meaning::meaning(clause, |form| form.means == "remembered").is_some()
         };
-        clauses::clauses(line, &names).iter().any(asks_back)
+        self.book.asks_back.get_or((&speaker.name, line), || {
+            clauses::clauses(line, &names).iter().any(asks_back)
+        })
     }
 
     fn understands(&self, prompt: &Prompt, person: &Name) -> bool {

@@ -1,16 +1,17 @@
 //! The points of a person's line that call for an answer.
 
-use super::caution::{is_dark, is_personal};
+use super::caution::is_personal;
 use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
 use super::english::{ClauseForm, ClauseKind};
-use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning, name_in};
-use super::told::{RememberedDetail, ToldSoFar, is_detail, stems};
+use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning};
+use super::told::{RememberedDetail, ToldByLine, ToldSoFar, is_detail, stems};
 use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::MemorySource;
 use parlor_model::world::answers::{ABOUT, TOLD};
 use parlor_model::{Name, Prompt, PromptLine, Tact};
+use std::sync::Arc;
 
 /// How many points of one line are answered.
 const POINTS_MAX: usize = 3;
@@ -112,37 +113,30 @@ impl<'a> HeardLine<'a> {
             MemorySource::Notebook => (&line.from, &recalled.text),
         });
         let latest = prompt.memory.iter().map(|said| (&said.from, &said.text));
+
+        // How a line is read depends on which of its words are names.
+        let names_key = (&me.name, &me.slug, &prompt.present, &prompt.to);
         let mut is_name_wanted = false;
+        let mut last_two = [None; 2];
         for (from, text) in recalled.chain(latest) {
             if *from == me.name {
                 is_name_wanted = text.ends_with("your name?");
             } else if *from == line.from {
-                heard.read(text, &names, is_name_wanted);
+                let told = book.told_by_lines.get_or((names_key, text), || {
+                    let is_harmless = book.is_harmless(text);
+                    Arc::new(ToldByLine::of(&clauses(text, &names), is_harmless))
+                });
+                heard.bare_name = heard.told.add(&told, is_name_wanted);
                 is_name_wanted = false;
+                last_two = [last_two[1], Some(text)];
             }
         }
+
+        [heard.before, heard.clauses] = last_two.map(|text| {
+            let harmless = text.filter(|text| book.is_harmless(text));
+            harmless.map_or_else(Vec::new, |text| clauses(text, &names))
+        });
         Some(heard)
-    }
-
-    fn read(&mut self, text: &str, names: &NamesAround<'_>, is_name_wanted: bool) {
-        let is_harmless = self.book.is_harmless(text);
-        let mut read = clauses(text, names);
-        self.told.add(&read, is_harmless);
-        read.retain(|_| is_harmless);
-        self.before = std::mem::replace(&mut self.clauses, read);
-
-        self.bare_name = match self.clauses.as_slice() {
-            [only]
-                if is_name_wanted && only.words.len() == 1 && only.kind == ClauseKind::Stated =>
-            {
-                let is_other_word = is_dark(&only.words[0]) || meaning(only, |_| true).is_some();
-                name_in(&only.words).filter(|_| !is_other_word)
-            }
-            _ => None,
-        };
-        if let Some(name) = &self.bare_name {
-            self.told.set_name(name.clone());
-        }
     }
 
     /// False if the line has a statement or a question about which the speaker can only guess.

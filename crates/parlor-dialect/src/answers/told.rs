@@ -1,5 +1,5 @@
-//! What a script remembers of a person: their name, home, job and the name of a pet. It is read anew from the lines
-//! of each prompt.
+//! What a script remembers of a person: their name, home, job and the name of a pet. It is collected from the lines of
+//! each prompt, and each of those lines is analysed only once.
 //!
 //! Only values of a known kind are kept, so that giving one back can't repeat anything grave.
 
@@ -8,21 +8,111 @@ use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::{has_capital, meaning, name_in};
 use crate::grammar::is_stop_word;
+use foldhash::quality::FixedState;
 use parlor_model::world::answers::TOLD;
+use std::hash::BuildHasher;
 
 /// Words of a question that are about the asking, not about what is asked for.
 const ASKING_WORDS: [&str; 7] = [
     "remember", "recall", "name", "named", "called", "earlier", "far",
 ];
+/// About what a detail takes in memory besides its text.
+const DETAIL_BYTES: usize = 512;
 
+#[derive(Clone)]
 struct PersonDetail {
     subject: &'static str,
     /// In the second person: "you live in Lisbon".
     wording: String,
     /// The words by which a later line refers to it, besides those of its subject.
     stems: Vec<String>,
+    /// The hashes of those words, and of the words of its subject.
+    cues: Vec<u64>,
     /// True once a line that was not understood has touched on it.
     is_in_doubt: bool,
+}
+
+impl PersonDetail {
+    fn new(subject: &'static str, wording: String, stems: Vec<String>) -> Self {
+        let of_subject = ENGLISH.subject_words.get(subject).into_iter().flatten();
+        Self {
+            subject,
+            wording,
+            cues: of_subject.chain(&stems).map(|word| hash(word)).collect(),
+            stems,
+            is_in_doubt: false,
+        }
+    }
+}
+
+fn hash(word: &str) -> u64 {
+    FixedState::default().hash_one(word)
+}
+
+/// What a statement tells about the person.
+enum ToldByClause {
+    Name(String),
+    Detail(Box<PersonDetail>),
+    /// Nothing that is understood, in words with these sorted hashes.
+    Other(Box<[u64]>),
+}
+
+impl ToldByClause {
+    /// Nothing is learned from a painful line, but it can still put a detail in doubt.
+    fn of(clause: &TypedClause, is_harmless: bool) -> Self {
+        let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
+        if let Some(meant) = meaning(clause, tells).filter(|_| is_harmless) {
+            if let Some(name) = meant.name {
+                return Self::Name(name);
+            }
+            if meant.form.means == TOLD
+                && let Some(detail) = detail_in(meant.form, clause, meant.form_words)
+            {
+                return Self::Detail(Box::new(detail));
+            }
+        }
+
+        let plain = clause.words.iter().map(|word| word.plain.as_str());
+        let mut words: Vec<_> = plain.chain(stems(&clause.words)).map(hash).collect();
+        words.sort_unstable();
+        words.dedup();
+        Self::Other(words.into())
+    }
+}
+
+/// What one line tells about the person, whatever was said before it.
+pub(super) struct ToldByLine {
+    statements: Vec<ToldByClause>,
+    /// Its only word, if that could be the answer to "What is your name?"
+    bare_name: Option<String>,
+}
+
+impl ToldByLine {
+    pub(super) fn of(clauses: &[TypedClause], is_harmless: bool) -> Self {
+        let bare_name = match clauses {
+            [only] if is_harmless && only.words.len() == 1 && only.kind == ClauseKind::Stated => {
+                let is_other_word = is_dark(&only.words[0]) || meaning(only, |_| true).is_some();
+                name_in(&only.words).filter(|_| !is_other_word)
+            }
+            _ => None,
+        };
+
+        let stated = clauses.iter().filter(|it| it.kind == ClauseKind::Stated);
+        Self {
+            statements: stated.map(|it| ToldByClause::of(it, is_harmless)).collect(),
+            bare_name,
+        }
+    }
+
+    /// About how much memory it takes.
+    pub(super) fn bytes(&self) -> usize {
+        let bytes = self.statements.iter().map(|statement| match statement {
+            ToldByClause::Name(name) => name.len(),
+            ToldByClause::Detail(detail) => DETAIL_BYTES + 2 * detail.wording.len(),
+            ToldByClause::Other(words) => size_of_val(&**words),
+        });
+        size_of::<Self>() + size_of_val(&*self.statements) + bytes.sum::<usize>()
+    }
 }
 
 /// The answer to a question that a person asks about themselves.
@@ -41,33 +131,24 @@ pub(super) struct ToldSoFar {
 }
 
 impl ToldSoFar {
-    /// Reads the clauses of one line. Nothing is learned from a painful line, but it can still put a detail in doubt.
-    pub(super) fn add(&mut self, clauses: &[TypedClause], is_harmless: bool) {
-        let tells = |form: &ClauseForm| form.when == Some(ClauseKind::Stated);
-        for clause in clauses.iter().filter(|it| it.kind == ClauseKind::Stated) {
-            let meant = meaning(clause, tells).filter(|_| is_harmless);
-            let detail = meant
-                .as_ref()
-                .filter(|meant| meant.form.means == TOLD)
-                .and_then(|meant| detail_in(meant.form, clause, meant.form_words));
-
-            if let Some(name) = meant.and_then(|meant| meant.name) {
-                self.set_name(name);
-            } else if let Some(detail) = detail {
-                self.keep(detail);
-            } else {
-                self.doubt_what_is_touched(clause);
+    /// Adds the person's next line. Returns their name, if they were asked for it and the line is nothing else.
+    pub(super) fn add(&mut self, line: &ToldByLine, is_name_wanted: bool) -> Option<String> {
+        for statement in &line.statements {
+            match statement {
+                ToldByClause::Name(name) => self.set_name(name.clone()),
+                ToldByClause::Detail(detail) => self.keep(PersonDetail::clone(detail)),
+                ToldByClause::Other(words) => self.doubt_what_is_touched(words),
             }
         }
+
+        let name = line.bare_name.as_ref().filter(|_| is_name_wanted)?;
+        self.set_name(name.clone());
+        Some(name.clone())
     }
 
     pub(super) fn set_name(&mut self, name: String) {
-        self.keep(PersonDetail {
-            subject: "name",
-            wording: format!("your name is {name}"),
-            stems: Vec::new(),
-            is_in_doubt: false,
-        });
+        let wording = format!("your name is {name}");
+        self.keep(PersonDetail::new("name", wording, Vec::new()));
         self.name = Some(name);
     }
 
@@ -80,13 +161,10 @@ impl ToldSoFar {
         self.details.push(detail);
     }
 
-    fn doubt_what_is_touched(&mut self, clause: &TypedClause) {
-        let plain = clause.words.iter().map(|word| word.plain.as_str());
-        let words: Vec<_> = plain.chain(stems(&clause.words)).collect();
+    fn doubt_what_is_touched(&mut self, words: &[u64]) {
         for detail in &mut self.details {
-            let of_subject = ENGLISH.subject_words.get(detail.subject);
-            let mut cues = of_subject.into_iter().flatten().chain(&detail.stems);
-            detail.is_in_doubt |= cues.any(|cue| words.contains(&cue.as_str()));
+            let mut cues = detail.cues.iter();
+            detail.is_in_doubt |= cues.any(|cue| words.binary_search(cue).is_ok());
         }
     }
 
@@ -159,12 +237,9 @@ fn detail_in(
     };
 
     cues.extend(stems(value));
-    Some(PersonDetail {
-        subject,
-        wording: format!("{} {words}", form.given_as.as_ref()?),
-        stems: cues.into_iter().map(str::to_owned).collect(),
-        is_in_doubt: false,
-    })
+    let wording = format!("{} {words}", form.given_as.as_ref()?);
+    let stems = cues.into_iter().map(str::to_owned).collect();
+    Some(PersonDetail::new(subject, wording, stems))
 }
 
 /// The kind of pet that a word names, also in the possessive.

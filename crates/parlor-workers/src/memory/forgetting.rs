@@ -2,12 +2,12 @@
 //! gossip about them. It goes by the person and by a line's id and time, so it holds for copies in branches too.
 
 use chrono::{DateTime, Utc};
+use foldhash::{HashMap, HashSet};
 use parlor_model::room::RoomLine;
 use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::Store;
-use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
 /// What one character has forgotten.
@@ -38,7 +38,7 @@ impl Forgetting {
             store.notebook_marks(world, character, &people),
         )?;
 
-        let mut withheld: HashMap<_, Vec<_>> = HashMap::new();
+        let mut withheld: HashMap<_, Vec<_>> = HashMap::default();
         for (_, mark) in marks.extract_if(.., |(_, mark)| mark.is_withholding()) {
             let at = mark.at.timestamp_micros();
             withheld.entry(at).or_default().push(mark.key);

@@ -41,7 +41,7 @@ pub(crate) struct HeardTalk<'a> {
 
 impl HeardTalk<'_> {
     /// How each line treats the character; `None` for its own lines, and for those too old to matter.
-    pub(super) fn treatments(&self, known: &mut Treatments) -> Vec<Option<Treatment>> {
+    pub(super) fn treatments(&self, known: &Treatments) -> Vec<Option<Treatment>> {
         let too_old = self.lines.len().saturating_sub(mood::TREATED_LINES_MAX);
         let treatments = self.lines.iter().enumerate().map(|(place, line)| {
             let matters = place >= too_old && !line.is_own;
@@ -51,7 +51,7 @@ impl HeardTalk<'_> {
     }
 
     /// How the character feels about the person in a seat, from -1 to 1.
-    pub(super) fn bond_with(&self, seat: SeatNumber, known: &mut Treatments) -> f64 {
+    pub(super) fn bond_with(&self, seat: SeatNumber, known: &Treatments) -> f64 {
         let treated = self.lines.iter().zip(self.treatments(known));
         let theirs = treated.filter(|(line, _)| line.person == Some(seat));
         mood::bond_treated(theirs.map(|(_, treatment)| treatment)).unwrap_or_default()

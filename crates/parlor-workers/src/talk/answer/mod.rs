@@ -23,7 +23,6 @@ use self::treatments::Treatments;
 use crate::memory::TalkMemory;
 use crate::step::{StepRunner, WorldRuntime};
 use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
-use parking_lot::Mutex;
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
 use parlor_model::care::CareVerdict;
@@ -81,6 +80,9 @@ impl Answerer {
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.prompt(&world, &talk, dice).await?;
         context.complete(&mut prompt, &history.lines, greetings);
+        if chat_model(&runtime, &context.me).is_some() {
+            prompt.order += history.unread;
+        }
         prompt.lore = lore_for(&prompt);
         let verdict = self
             .verdict_on_turn(&runtime, context, &talk, &mut prompt)

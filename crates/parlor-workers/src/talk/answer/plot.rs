@@ -125,7 +125,7 @@ impl Answerer {
             } else {
                 PlayerCase::default()
             };
-            let trust = lines.talk.bond_with(seat, &mut self.treatments.lock());
+            let trust = lines.talk.bond_with(seat, &self.treatments);
             people.push(PlotListener {
                 case,
                 trust: Some(trust),
@@ -177,8 +177,8 @@ impl Answerer {
             lines.retain(|found| is_here(found.talk));
         }
         if lines.iter().any(|found| !is_here(found.talk)) {
-            let forgetting =
-                Forgetting::load(store, &world.name, &context.me.slug, [person].into()).await?;
+            let people = std::iter::once(person).collect();
+            let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
             lines.retain(|found| is_here(found.talk) || !forgetting.covers(&found.line));
         }
         Ok(PlayerCase::of(lines))
