@@ -1,7 +1,8 @@
 //! The lines of some talks, found by their words, their time and their meaning.
 
+use super::passages::passages;
 use super::subjects::{LineTraits, SUBJECTS};
-use super::terms::{Term, TermCache, distinct_terms, folded_words};
+use super::terms::{Term, TermCache, folded_words};
 use super::vector::Embedding;
 use crate::conversation::SpeakerRole;
 use crate::crisis::CrisisHelp;
@@ -52,6 +53,34 @@ pub struct IndexedLine {
     pub(super) novelty: f32,
     /// For [`PainfulQuotes::are_in`].
     pub(super) word_runs: OnceLock<Vec<u64>>,
+    /// Computed when the line is first recalled, since it is often recalled again for the next answers.
+    terms: OnceLock<Box<LineTerms>>,
+}
+
+/// The distinct terms of a line, sorted.
+#[derive(Debug, Clone)]
+pub(super) struct LineTerms {
+    pub(super) all: Vec<Term>,
+    /// Those of each passage. Empty if there is only one passage.
+    pub(super) by_passage: Vec<Vec<Term>>,
+}
+
+impl IndexedLine {
+    pub(super) fn terms(&self) -> &LineTerms {
+        self.terms.get_or_init(|| {
+            let mut known = TermCache::default();
+            let each = passages(&self.line.text).map(|passage| known.distinct_terms(passage));
+            let mut by_passage: Vec<_> = each.collect();
+
+            let mut all = by_passage.concat();
+            all.sort_unstable();
+            all.dedup();
+            if by_passage.len() == 1 {
+                by_passage = Vec::new();
+            }
+            Box::new(LineTerms { all, by_passage })
+        })
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -217,6 +246,7 @@ impl LineIndex {
             traits,
             novelty,
             word_runs: OnceLock::new(),
+            terms: OnceLock::new(),
         })));
     }
 
@@ -319,7 +349,7 @@ impl LineIndex {
         };
         self.length -= usize::from(std::mem::take(&mut self.lengths[slot as usize]));
         self.embeddings[slot as usize] = None;
-        for term in distinct_terms(&gone.line.text) {
+        for term in &gone.terms().all {
             if let Some(postings) = self.postings.get_mut(&term.root) {
                 let from = postings.partition_point(|posting| posting.slot < slot);
                 let to = postings.partition_point(|posting| posting.slot <= slot);

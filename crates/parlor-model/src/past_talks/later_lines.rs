@@ -4,7 +4,6 @@
 use super::index::Slot;
 use super::past::{FoundLine, Past};
 use super::ranking::closest;
-use super::terms::distinct_terms;
 use crate::conversation::SpeakerRole;
 use foldhash::{HashMap, HashSet};
 
@@ -105,7 +104,7 @@ impl<'a> Past<'a> {
     fn later_by_words(&self, found: FoundLine<'a>, needs_change: bool) -> Option<FoundLine<'a>> {
         let lines_max = LINK_LINES.max(self.line_count() / LINK_SHARE);
         let mut links: HashMap<_, (f32, FoundLine<'a>)> = HashMap::default();
-        for term in distinct_terms(&found.indexed.line.text) {
+        for &term in &found.indexed.terms().all {
             let with = self.lines_with_root(term);
             let sources = self
                 .indexes

@@ -3,9 +3,9 @@
 
 use super::cue::RecallCue;
 use super::index::Slot;
-use super::passages::{PASSAGE_BYTES_MAX, excerpt, passages};
+use super::passages::{PASSAGE_BYTES_MAX, excerpt};
 use super::past::{FoundLine, Past};
-use super::terms::{Term, distinct_terms};
+use super::terms::Term;
 use super::vector::Embedding;
 use foldhash::{HashMap, HashSet};
 use std::collections::BinaryHeap;
@@ -185,15 +185,15 @@ impl<'a> Past<'a> {
         if text.len() <= PASSAGE_BYTES_MAX {
             return text.clone();
         }
-        let score = |passage| {
-            let terms = distinct_terms(passage);
+        let score = |terms: &Vec<Term>| {
             let is_there = |asked: &&Term| terms.iter().any(|term| term.root == asked.root);
             let shared = cue.terms.iter().filter(is_there);
             shared
                 .map(|term| self.rarity(self.lines_with_root(*term)))
                 .sum::<f32>()
         };
-        let mut scored: Vec<_> = passages(text).map(score).enumerate().collect();
+        let passages = found.indexed.terms().by_passage.iter();
+        let mut scored: Vec<_> = passages.map(score).enumerate().collect();
         scored.sort_by(|one, other| other.1.total_cmp(&one.1));
         let by_words = scored.into_iter().filter(|(_, score)| *score > 0.0);
         let embeddings = &self.indexes[found.source].embeddings[found.slot as usize];

@@ -68,11 +68,16 @@ impl TermCache {
         terms.sort_unstable();
         terms
     }
+
+    /// The terms of a text, sorted, each once.
+    pub(super) fn distinct_terms(&mut self, text: &str) -> Vec<Term> {
+        let mut terms = self.terms(&folded_words(text));
+        terms.dedup();
+        terms
+    }
 }
 
 /// The terms of a text, sorted, each once.
 pub(super) fn distinct_terms(text: &str) -> Vec<Term> {
-    let mut terms = TermCache::default().terms(&folded_words(text));
-    terms.dedup();
-    terms
+    TermCache::default().distinct_terms(text)
 }

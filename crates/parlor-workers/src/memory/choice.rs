@@ -1,12 +1,12 @@
 //! Which of the lines that a character may recall are offered to its prompt, and in what order.
 
 use super::reach::MemoryReach;
+use foldhash::{HashMap, HashSet};
 use parlor_model::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
 use parlor_model::prompt::{MemorySource, PromptMemories, RecalledLine};
-use parlor_model::{ConversationId, MessageId};
+use parlor_model::{ConversationId, MessageId, Name};
 use parlor_ports::dialect::MemoryRoom;
 use std::cell::RefCell;
-use std::collections::HashSet;
 
 /// Among how many of the latest lines a person's disclosures and gossip are looked for, and how many are always in mind.
 pub(super) const LATEST_LINES: usize = 4_000;
@@ -31,6 +31,8 @@ pub(super) struct MemoryChoice<'a> {
     pub(super) room: MemoryRoom,
     /// Gathers the marks and the privacy of what is chosen.
     pub(super) chosen: RefCell<PromptMemories>,
+    /// For each name that was looked up so far, whether the cue mentions it.
+    pub(super) mentioned: RefCell<HashMap<Name, bool>>,
 }
 
 impl RecallScope for MemoryChoice<'_> {
@@ -47,7 +49,12 @@ impl RecallScope for MemoryChoice<'_> {
             MemorySource::Own => here.map(|here| here.room.name_of(here.speaker)),
             MemorySource::Notebook => here.map(|here| here.addressee.clone()),
         };
-        name.is_some_and(|name| self.cue.mentions(&name))
+        name.is_some_and(|name| {
+            let mut mentioned = self.mentioned.borrow_mut();
+            *mentioned
+                .entry(name)
+                .or_insert_with_key(|name| self.cue.mentions(name))
+        })
     }
 }
 
@@ -171,7 +178,7 @@ impl MemoryChoice<'_> {
         tokens: usize,
         quote: impl Fn(FoundLine<'p>) -> String,
     ) -> Vec<RecalledLine> {
-        let mut seen = HashSet::new();
+        let mut seen = HashSet::default();
         let mut bytes = 0;
         let distinct = lines.filter(|found| seen.insert(found.indexed.key));
         let recalled = distinct.map(|found| self.recalled(found, quote(found)));

@@ -81,6 +81,7 @@ impl TurnRecall {
                 cue: &cue,
                 room: recall.room,
                 chosen: RefCell::default(),
+                mentioned: RefCell::default(),
             })
         })
         .await
