@@ -23,9 +23,11 @@ pub struct CareContext {
 #[async_trait]
 #[delegable]
 pub trait CareStretches: Send + Sync {
-    /// Reads the context in one query, because every line of a person waits for it. `talk` is a room, or one of their
-    /// chats.
+    /// Reads the context of a person's next line. `talk` is a room, or one of their chats.
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext>;
+
+    /// Reads the contexts of several accounts and talks in one query, and returns them in the same order.
+    async fn care_contexts(&self, of: &[(Uuid, ConversationId)]) -> PortResult<Vec<CareContext>>;
 
     /// Replaces or ends a person's stretch, and removes all stretches that expired before `now`. The change is on disk
     /// when this returns.

@@ -1,8 +1,7 @@
 //! The stretch of care that each person is in.
 
-use super::fragments::{IN_ROOM, IN_SESSION};
 use crate::database::Database;
-use crate::parameter::AsJson;
+use crate::parameter::{AsJson, each};
 use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
@@ -14,15 +13,19 @@ use parlor_ports::care::{CareContext, CareStretches, SENTENCE_LINES_MAX};
 use uuid::Uuid;
 
 statements! {
-    /// The stretch of the account $2, beside each of its lines among the latest $3 of the talk $1, newest first. Gives
-    /// one row even without lines.
-    CONTEXT = "SELECT stretch, text FROM (SELECT (SELECT stretch FROM care_stretches WHERE account = $2) AS stretch) care
-        LEFT JOIN (
-            SELECT * FROM (SELECT {line_order|ord} AS number, {content|text} AS text, role = $4 AS is_theirs
-                FROM session_lines WHERE", IN_SESSION, "ORDER BY 1 DESC LIMIT $3) chat
+    /// For each item $3: the stretch of the account $2, beside each of its lines among the latest $4 of the talk $1,
+    /// newest first. An item has one row even without lines.
+    CONTEXTS = "SELECT {asked.item|$3}, stretch, text FROM {unnest($1, $2, $3) asked (talk, account, item), LATERAL|}
+        (SELECT (SELECT stretch FROM care_stretches c WHERE c.account = {asked.account|$2}) AS stretch OFFSET 0) care
+        LEFT JOIN {LATERAL|} (
+            SELECT * FROM (SELECT {line_order|ord} AS number, {content|text} AS text, role = $5 AS is_theirs
+                FROM session_lines WHERE {session_id = asked.talk|session = (SELECT seq FROM sessions WHERE id = $1)}
+                ORDER BY 1 DESC LIMIT $4) chat
             UNION ALL
-            SELECT * FROM (SELECT {line_order|ord}, line ->> 'text', account = $2 AND line ->> 'role' = 'user'
-                FROM room_lines WHERE", IN_ROOM, "ORDER BY 1 DESC LIMIT $3) room
+            SELECT * FROM (SELECT {line_order|ord}, line ->> 'text',
+                    l.account = {asked.account|$2} AND line ->> 'role' = 'user'
+                FROM room_lines l WHERE {room_id = asked.talk|room = (SELECT seq FROM rooms WHERE id = $1)}
+                ORDER BY 1 DESC LIMIT $4) room
         ) latest ON is_theirs ORDER BY number DESC";
     /// Rows that somebody else is writing are skipped, so that two people never wait for each other.
     FORGET_ENDED = "DELETE FROM care_stretches WHERE account IN
@@ -35,19 +38,29 @@ statements! {
 #[async_trait]
 impl CareStretches for dyn Database {
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext> {
+        let mut found = self.care_contexts(&[(account, talk)]).await?;
+        Ok(found.pop().unwrap_or_default())
+    }
+
+    async fn care_contexts(&self, of: &[(Uuid, ConversationId)]) -> PortResult<Vec<CareContext>> {
         let find = query!(
-            CONTEXT,
-            talk,
-            account,
+            CONTEXTS,
+            each(of.iter().map(|(_, talk)| talk)),
+            each(of.iter().map(|(account, _)| account)),
+            each((0_u32..).take(of.len())),
             SENTENCE_LINES_MAX,
             SpeakerRole::User
         );
-        let mut rows: Vec<(Option<CareStretch>, Option<String>)> =
+        let rows: Vec<(u32, Option<CareStretch>, Option<String>)> =
             self.rows("read what a line follows", find).await?;
-        Ok(CareContext {
-            stretch: rows.first_mut().and_then(|(stretch, _)| stretch.take()),
-            earlier: rows.into_iter().filter_map(|(_, text)| text).collect(),
-        })
+
+        let mut contexts = vec![CareContext::default(); of.len()];
+        for (item, stretch, text) in rows {
+            let context = &mut contexts[item as usize];
+            context.stretch = stretch;
+            context.earlier.extend(text);
+        }
+        Ok(contexts)
     }
 
     async fn keep_stretch(

@@ -208,6 +208,7 @@ macro_rules! store_conformance {
             sessions_of_a_person_are_listed
             a_session_is_renamed_by_its_owner
             sessions_are_deleted_by_their_owner
+            care_contexts_come_in_the_order_of_the_request
             a_line_changes_once_for_each_revision
             a_branch_has_the_undeleted_lines_and_loses_what_is_taken_back
             past_lines_are_those_of_one_person_with_one_character

@@ -3,13 +3,15 @@
 use super::accounts::made;
 use super::fixture::{in_seconds, slug};
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::care::CareStretch;
 use parlor_model::room::{TalkChange, TalkOptions};
 use parlor_model::session::character_id;
 use parlor_model::trace::SpanContext;
 use parlor_model::{
-    AccountId, ConversationId, ConversationStatus, Envelope, EventBody, EventId, MessageId,
-    OutboxRow, Session, SessionEvent, SessionLine, SpeakerRole,
+    AccountId, ConversationId, ConversationStatus, Envelope, EventBody, EventId, LineCare,
+    MessageId, OutboxRow, Session, SessionEvent, SessionLine, SpeakerRole,
 };
+use parlor_ports::care::CareContext;
 use parlor_ports::sessions::{AppendResult, LINES_SINCE_MAX, NewLine, SessionFilter};
 use parlor_ports::store::{AbandonedFilter, Store};
 use std::sync::Arc;
@@ -431,4 +433,32 @@ pub async fn sessions_are_deleted_by_their_owner(store: Arc<dyn Store>) {
     }
     assert_eq!(said(&store, 4).await.len(), 1);
     assert_eq!(store.delete_sessions_of(ann()).await, Ok(Vec::new()));
+}
+
+pub async fn care_contexts_come_in_the_order_of_the_request(store: Arc<dyn Store>) {
+    begun(&store, 1, ann()).await;
+    begun(&store, 2, ben()).await;
+    let lines = (1..=11).map(|order| new_line(1, order));
+    let lines = lines.chain([new_line(2, 1)]).collect();
+    store.append_lines(lines).await.expect("they are stored");
+    let stretch = CareStretch::begin(LineCare::of_noticed_danger("en"), line_id(2, 1), at(1));
+    let kept = store.keep_stretch(ben(), Some(&stretch), at(1)).await;
+    kept.expect("it is stored");
+
+    let of_ann = CareContext {
+        stretch: None,
+        earlier: [11, 9, 7, 5].map(|order| new_line(1, order).text).into(),
+    };
+    let of_ben = CareContext {
+        stretch: Some(stretch),
+        earlier: vec![new_line(2, 1).text],
+    };
+    let asked = [
+        (ben(), id(2)),
+        (ann(), id(3)),
+        (ann(), id(1)),
+        (ben(), id(2)),
+    ];
+    let expected = vec![of_ben.clone(), CareContext::default(), of_ann, of_ben];
+    assert_eq!(store.care_contexts(&asked).await, Ok(expected));
 }

@@ -34,6 +34,7 @@ use crate::lease::StoreContact;
 use crate::past_cache::PastCache;
 use crate::posted_facts::PostedFacts;
 use crate::served_inboxes::ServedInboxes;
+use crate::talk::care_reader::CareReader;
 use crate::traffic::Traffic;
 use futures::future::join_all;
 use parking_lot::{Mutex, RwLock};
@@ -219,6 +220,7 @@ pub struct StepRunner {
     pub(crate) served: ServedInboxes,
     /// The talks from which characters have recently recalled lines.
     pub(crate) past: PastCache,
+    pub(crate) care: CareReader,
     pub(crate) facts: PostedFacts,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
@@ -294,6 +296,7 @@ impl StepRunner {
             activity: ActivityLog::default(),
             served: ServedInboxes::default(),
             past: PastCache::default(),
+            care: CareReader::default(),
             facts: PostedFacts::default(),
             local_cast: LocalCast::default(),
         }

@@ -29,7 +29,8 @@ pub(crate) async fn mark(
     phrases: &CrisisHelp,
     line: IncomingLine<'_>,
 ) -> PortResult<MarkedLine> {
-    let mut context = runner.store().care_context(line.account, line.talk).await?;
+    let store = &**runner.store();
+    let mut context = runner.care.read(store, line.account, line.talk).await?;
     let earlier: Vec<_> = context.earlier.iter().map(String::as_str).collect();
     let found = phrases.pain_of_sentence(line.text, &earlier);
     let now = runner.clock().now();
