@@ -124,6 +124,11 @@ pub enum MeaningQuestion<'a> {
 /// What a language model does for chats with people, besides speaking.
 #[async_trait]
 pub trait ChatModel: Send + Sync {
+    /// How many tokens a prompt of this speaker may have in a talk with people; `None` if that is not known.
+    async fn context_tokens(&self, _speaker: &Arc<Character>) -> Option<u32> {
+        None
+    }
+
     /// How its context is shared between the talk and memories. The memories in the prompt don't affect that.
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom;
 

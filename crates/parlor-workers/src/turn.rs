@@ -29,6 +29,8 @@ pub(crate) struct TalkHistory {
     pub(crate) answer: MessageId,
     /// The character does not know the lines with this order or a higher one.
     pub(crate) before: u32,
+    /// How many of the talk's first lines were not read.
+    pub(crate) unread: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub(crate) is_whole: bool,
     /// The care that the answer must show, regardless of what `lines` contain.

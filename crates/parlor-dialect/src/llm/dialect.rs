@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use parlor_model::client::ReplyForm;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
-use parlor_model::{ChatTask, LineKey, Name, Slug};
+use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
 use parlor_ports::dialect::{
     ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
 };
@@ -25,6 +25,7 @@ use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use tokio::sync::mpsc;
+use uuid::Uuid;
 
 /// How many characters with a truncated persona are remembered, so that each is warned about once.
 const WARNED_MAX: usize = 1_000;
@@ -257,7 +258,9 @@ impl LlmDialect {
     fn speakers(&self, prompt: &Prompt) -> Speakers {
         let heard = prompt.memory.iter().map(|line| line.from.as_str());
         let present = prompt.present.iter().chain(&prompt.to).map(Name::as_str);
-        let speakers = Speakers::new(&prompt.speaker.name, &self.cast, present.chain(heard));
+        let mut seen = HashSet::new();
+        let names = present.chain(heard).filter(|name| seen.insert(*name));
+        let speakers = Speakers::new(&prompt.speaker.name, &self.cast, names);
         let Some(chat) = &prompt.chat else {
             return speakers;
         };
@@ -316,6 +319,14 @@ impl LlmDialect {
 
 #[async_trait]
 impl ChatModel for LlmDialect {
+    async fn context_tokens(&self, speaker: &Arc<Character>) -> Option<u32> {
+        let prompt = Prompt {
+            chat: Some(Box::default()),
+            ..Prompt::new(speaker.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()))
+        };
+        Some(self.limits(&prompt).await.context_tokens_max)
+    }
+
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
         let limits = self.limits(prompt).await;
         ChatLayout::new(prompt, &limits).memory_room()

@@ -16,38 +16,40 @@ const TOOL_TOKENS: usize = 12;
 /// scripts written without spaces (Chinese, Japanese, Korean) two, and characters outside the basic plane (emoji)
 /// three.
 pub fn estimate(text: &str) -> usize {
-    let mut tokens = 0;
-    let mut letters = 0_usize;
-    for c in text.chars() {
-        if c.is_ascii_alphabetic() {
-            if letters.is_multiple_of(4) || letters > 12 {
-                tokens += 1;
-            }
-            letters += 1;
-            continue;
-        }
-        letters = 0;
-        tokens += match c {
-            ' ' => 0,
-            '\u{0}'..='\u{2dff}' => 1,
-            '\u{2e80}'..='\u{ffff}' => 2,
-            _ => 3,
-        };
+    let mut letters = 0;
+    text.chars().map(|c| cost(c, &mut letters)).sum()
+}
+
+/// The tokens that a character adds. `letters` counts the ASCII letters directly before it.
+fn cost(c: char, letters: &mut usize) -> usize {
+    if c.is_ascii_alphabetic() {
+        let begins_token = letters.is_multiple_of(4) || *letters > 12;
+        *letters += 1;
+        return usize::from(begins_token);
     }
-    tokens
+
+    *letters = 0;
+    match c {
+        ' ' => 0,
+        '\u{0}'..='\u{2dff}' => 1,
+        '\u{2e80}'..='\u{ffff}' => 2,
+        _ => 3,
+    }
 }
 
 /// The prefix of `text` that fits in `tokens_max` tokens, cut at a word boundary if possible.
 pub fn head(text: &str, tokens_max: usize) -> &str {
-    if estimate(text) <= tokens_max {
+    let mut tokens = 0;
+    let mut letters = 0;
+    let first_too_many = text.char_indices().find(|(_, c)| {
+        tokens += cost(*c, &mut letters);
+        tokens > tokens_max
+    });
+    let Some((end, _)) = first_too_many else {
         return text;
-    }
+    };
 
-    let fits = |end: usize| estimate(&text[..end]) <= tokens_max;
-    let ends: Vec<usize> = text.char_indices().map(|(at, _)| at).collect();
-    let cut = ends.partition_point(|end| fits(*end));
-    let end = cut.checked_sub(1).and_then(|last| ends.get(last)).copied();
-    let head = &text[..end.unwrap_or(0)];
+    let head = &text[..end];
     match head.rfind(char::is_whitespace) {
         Some(space) if space > head.len() / 2 => &head[..space],
         _ => head,

@@ -4,19 +4,55 @@
 
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
-use crate::turn::{TalkHistory, TurnContext, needs_memories};
+use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::room::RoomLine;
-use parlor_model::{LineCare, MessageId, World};
+use parlor_model::{Character, LineCare, MessageId, World};
 use parlor_ports::PortResult;
 use parlor_ports::store::Store;
+use std::sync::Arc;
 
-/// A model gets between two and three blocks of a long talk, so that the start rarely moves and can be cached.
-const BLOCK_LINES: u32 = 500;
-/// The same where lines are so long that those blocks exceed the bytes.
+/// A model gets between one and two blocks of a long talk, so that the start rarely moves and can be cached.
+const BLOCK_LINES_MIN: u32 = 128;
+const BLOCK_LINES_MAX: u32 = 1_000;
+/// A block has one line for this many tokens of the model's context. Lines of usual length overfill the context then,
+/// and reading more of them would only make answers slower as the talk grows.
+const CONTEXT_TOKENS_PER_LINE: u32 = 32;
+/// The size of a block where lines are so long that the usual blocks exceed the bytes.
 const LONG_BLOCK_LINES: u32 = 20;
 /// A script gets this many, or the world's window if that is more.
 const SCRIPTED_LINES: u32 = 60;
+
+/// Who will read a history, which determines how long it is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum HistoryReader {
+    Script,
+    Model { block_lines: u32 },
+}
+
+impl HistoryReader {
+    /// The reader for a character who talks with this many others. It may not have heard what they said to each other.
+    pub(crate) async fn of(runtime: &WorldRuntime, me: &Arc<Character>, others: usize) -> Self {
+        let Some(model) = chat_model(runtime, me) else {
+            return Self::Script;
+        };
+
+        // A lorebook may search further back than the prompt reaches.
+        let card = me.card.as_ref();
+        let has_lore = card.is_some_and(|card| card.fields().book.is_some());
+        let tokens = model.context_tokens(me).await.filter(|_| !has_lore);
+        let lines = tokens.map_or(BLOCK_LINES_MAX, |tokens| tokens / CONTEXT_TOKENS_PER_LINE);
+        let others = u32::try_from(others).unwrap_or(u32::MAX);
+        let block_lines = lines.saturating_mul(others);
+        Self::Model {
+            block_lines: block_lines.clamp(BLOCK_LINES_MIN, BLOCK_LINES_MAX),
+        }
+    }
+
+    pub(crate) fn is_model(self) -> bool {
+        self != Self::Script
+    }
+}
 
 /// The orders to read, from the latest back, until there are [`Self::BYTES_MAX`].
 #[derive(Debug, Clone, Copy)]
@@ -30,15 +66,19 @@ impl HistorySpan {
     /// About 250,000 tokens.
     pub(crate) const BYTES_MAX: u32 = 1 << 20;
 
-    pub(crate) fn through(through: u32, world: &World, has_model: bool) -> Self {
-        let after = match has_model {
-            true => (through / BLOCK_LINES).saturating_sub(2) * BLOCK_LINES,
-            false => through.saturating_sub(world.memory.window.max(SCRIPTED_LINES)),
+    pub(crate) fn through(through: u32, world: &World, reader: HistoryReader) -> Self {
+        let after = match reader {
+            HistoryReader::Model { block_lines } => {
+                (through / block_lines).saturating_sub(1) * block_lines
+            }
+            HistoryReader::Script => {
+                through.saturating_sub(world.memory.window.max(SCRIPTED_LINES))
+            }
         };
         Self {
             after,
             through,
-            has_model,
+            has_model: reader.is_model(),
         }
     }
 
@@ -110,6 +150,7 @@ impl WitnessedLines {
             lines,
             answer,
             before: span.through + 1,
+            unread: after,
             is_whole,
             care,
         })

@@ -59,6 +59,8 @@ pub(in crate::llm) struct ChatLayout<'a> {
     memory_tokens: usize,
     memory_tokens_max: usize,
     history_tokens: usize,
+    /// The tokens of each of the prompt's lines.
+    line_tokens: Vec<usize>,
     overflow: Option<PersonaOverflow>,
     is_overfull: bool,
     report: PromptSize,
@@ -94,10 +96,13 @@ impl<'a> ChatLayout<'a> {
                 .min(MEMORY_TOKENS_KEPT)
                 .min(memory_tokens_max),
             history_tokens: 0,
+            line_tokens: Vec::new(),
             overflow: None,
             is_overfull: false,
             report,
         };
+        let lines = prompt.memory.iter().enumerate();
+        layout.line_tokens = lines.map(|(at, line)| layout.cost(at, line)).collect();
         layout.share_room();
         layout
     }
@@ -153,9 +158,12 @@ impl<'a> ChatLayout<'a> {
     }
 
     fn latest_tokens(&self) -> usize {
-        let lines = self.prompt.memory.iter().enumerate();
-        let latest = lines.skip(self.client.first_latest());
-        latest.map(|(index, line)| self.cost(index, line)).sum()
+        self.tokens_from(self.client.first_latest())
+    }
+
+    /// The tokens of the lines from the one with this index on.
+    fn tokens_from(&self, first: usize) -> usize {
+        self.line_tokens.iter().skip(first).sum()
     }
 
     /// The tokens reserved for the parts that vary from prompt to prompt.
@@ -177,9 +185,7 @@ impl<'a> ChatLayout<'a> {
     /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
     /// conversation is laid out.
     fn lines_out_of_sight(&self) -> usize {
-        let lines = self.prompt.memory.iter().enumerate();
-        let costs: Vec<_> = lines.map(|(index, line)| self.cost(index, line)).collect();
-
+        let costs = &self.line_tokens;
         let mut first = 0;
         let mut tokens = 0;
         for (last, cost) in costs.iter().enumerate() {
@@ -347,7 +353,8 @@ impl<'a> ChatLayout<'a> {
             .add_notes(&mut turns, self.prompt.memory.len()..);
 
         if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
-            let beginning = if first == 0 {
+            let has_earlier = self.prompt.order as usize > self.prompt.memory.len() + 1;
+            let beginning = if first == 0 && !(has_earlier && self.chat.in_session) {
                 "(The chat begins.)"
             } else {
                 "(Earlier lines are left out.)"

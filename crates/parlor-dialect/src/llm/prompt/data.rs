@@ -27,6 +27,9 @@ const BRACKET_MARKERS: [&str; 8] = [
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
 /// could open or close a tag is neutralized.
 pub fn line(text: &str) -> String {
+    if is_printable_ascii(text) && !text.contains("  ") {
+        return disarm(text.trim());
+    }
     let words: Vec<_> = text.split(is_gap).filter(|word| !word.is_empty()).collect();
     disarm(&words.join(" "))
 }
@@ -91,6 +94,11 @@ fn unlabelled_lines(text: &str, names: &SpeakerNames) -> Vec<String> {
     lines.map(|line| names.without_labels(line)).collect()
 }
 
+/// True if `text` is one row of ASCII without control characters, so that it has nothing invisible.
+pub(super) fn is_printable_ascii(text: &str) -> bool {
+    text.bytes().all(|byte| matches!(byte, b' '..=b'~'))
+}
+
 fn is_gap(c: char) -> bool {
     c.is_whitespace() || c.is_control() || is_invisible(c) || is_tag_character(c)
 }
@@ -102,6 +110,10 @@ fn is_tag_character(c: char) -> bool {
 
 /// Replaces `<` wherever it could start a tag or a template marker, and does the same for brackets.
 fn disarm(text: &str) -> String {
+    if !text.contains('<') {
+        return without_bracket_markers(text.to_owned());
+    }
+
     let mut safe = String::with_capacity(text.len());
     let mut rest = text.chars().peekable();
     while let Some(c) = rest.next() {
@@ -116,6 +128,9 @@ fn disarm(text: &str) -> String {
 }
 
 pub(super) fn without_bracket_markers(mut text: String) -> String {
+    if !text.contains('[') {
+        return text;
+    }
     for sign in BRACKET_MARKERS {
         if text.contains(sign) {
             text = text.replace(sign, &format!("({})", sign.trim_matches(['[', ']'])));

@@ -78,8 +78,11 @@ impl SpeakerNames {
     }
 
     pub(super) fn new(names: impl IntoIterator<Item = Name>) -> Self {
+        // Inserted one by one, because collecting would first sort all the repeated names of a long talk.
+        let mut distinct = BTreeSet::new();
+        distinct.extend(names);
         Self {
-            names: names.into_iter().collect(),
+            names: distinct,
             labels: OnceLock::new(),
         }
     }
@@ -145,6 +148,10 @@ impl SpeakerNames {
     }
 
     pub(super) fn without_labels_in(&self, line: &str, row: RowKind) -> String {
+        if !has_one_of(line, &COLONS) {
+            return line.to_owned();
+        }
+
         let mut plain = String::with_capacity(line.len());
         let mut start = 0;
         let mut before_remark = None;
@@ -186,6 +193,14 @@ impl SpeakerNames {
     }
 }
 
+/// Most lines have nothing to defuse, and every prompt has hundreds of them. Searching for a single character is much
+/// quicker than comparing each character with a list.
+fn has_one_of(text: &str, signs: &[char]) -> bool {
+    let is_ascii = text.is_ascii();
+    let mut possible = signs.iter().filter(|sign| sign.is_ascii() || !is_ascii);
+    possible.any(|sign| text.contains(*sign))
+}
+
 /// True unless `before` ends with a letter or digit of a script that separates words with spaces.
 fn begins_word(before: &str) -> bool {
     let has_no_spaces = |c: char| matches!(c, '\u{e00}'..='\u{17ff}' | '\u{2e80}'..='\u{9fff}');
@@ -221,6 +236,10 @@ fn is_syntax(before: &str, after: &str) -> bool {
 pub(super) fn without_whispers(text: &str) -> String {
     static MARKS: LazyLock<[BracketMark; 2]> =
         LazyLock::new(|| [WHISPERS_TO, NOT_HEARD_BY].map(BracketMark::of));
+    if !has_one_of(text, &OPENING) {
+        return text.to_owned();
+    }
+
     let mut is_open = false;
     let plain = text.char_indices().map(|(at, c)| {
         let opens = OPENING.contains(&c)
@@ -238,6 +257,10 @@ pub(super) fn without_whispers(text: &str) -> String {
 /// for note in notes]` don't look like it, and are left alone.
 pub(super) fn without_notes(text: &str, row: RowKind) -> String {
     static NOTE: LazyLock<BracketMark> = LazyLock::new(|| BracketMark::of("note"));
+    if !has_one_of(text, &['[', '［']) {
+        return text.to_owned();
+    }
+
     let is_note = |inside: &str| {
         let begun = &inside[..inside.floor_char_boundary(NAME_LETTERS_MAX)];
         let Some((inside, after)) = begun.split_once([']', '］']) else {

@@ -1,7 +1,7 @@
 //! Sanitizes the lines of a conversation with people. They keep their line breaks, indentation and code, but nothing in
 //! them can pass for a turn, a whisper, Parlor's note or a chat template's marker.
 
-use super::data::without_bracket_markers;
+use super::data::{is_printable_ascii, without_bracket_markers};
 use super::forgery::{RowKind, SpeakerNames, TURNS, without_notes, without_whispers};
 use super::labelled;
 use crate::llm::clean::{INDENT_MIN, is_colon, is_hidden, is_shaped, sounds_spoken};
@@ -94,6 +94,10 @@ fn is_nested(row: &str) -> bool {
 
 /// The rows of a text, with the kind that each begins as.
 fn rows(text: &str) -> Vec<(&str, RowKind)> {
+    if !text.contains('\n') {
+        return vec![(text, RowKind::Prose)];
+    }
+
     let mut code = CodeTracker::default();
     let rows = text.split('\n').map(|row| {
         let was_code = code.is_in_fence();
@@ -123,6 +127,10 @@ fn trimmed(text: &str) -> &str {
 
 /// Normalizes line breaks and replaces invisible characters with spaces.
 fn visible(text: &str) -> String {
+    if text.split('\n').all(is_printable_ascii) {
+        return text.to_owned();
+    }
+
     let mut before = ' ';
     let text = text.replace("\r\n", "\n");
     let chars = text
@@ -139,6 +147,10 @@ fn visible(text: &str) -> String {
 
 /// Replaces the `<` of what a chat template or a model could take for a marker. `<div>` and `Vec<String>` stay.
 fn without_markers(row: &str, kind: RowKind) -> String {
+    if !row.contains('<') {
+        return without_bracket_markers(row.to_owned());
+    }
+
     let mut inline = CodeTracker::default();
     let chars = row.char_indices().map(|(at, c)| {
         inline.push(c);

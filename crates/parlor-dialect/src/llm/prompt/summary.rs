@@ -30,7 +30,8 @@ pub(in crate::llm) fn summary_rows(
         } else {
             &whom
         };
-        let words = data::said(&line.text, &names);
+        // Sanitizing takes longer than cutting, so most of what would be cut off afterwards is cut off first.
+        let words = data::said(head(line.text.trim_start(), 2 * LINE_TOKENS_MAX), &names);
         let row = format!("{who}: {}", head(&words, LINE_TOKENS_MAX));
         room = room.checked_sub(estimate(&row) + 1)?;
         Some(row)

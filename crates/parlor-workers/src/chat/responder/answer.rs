@@ -10,7 +10,8 @@ use crate::step::spans::StepSpans;
 use crate::step::speak::SPEECHLESS;
 use crate::step::{PreparedStep, unknown_character};
 use crate::talk::answer::Answerer;
-use crate::turn::{chat_model, needs_memories};
+use crate::talk::history::HistoryReader;
+use crate::turn::needs_memories;
 use parlor_engine::rooms::Interruption;
 use parlor_model::care::CareVerdict;
 use parlor_model::trace::SpanContext;
@@ -68,7 +69,7 @@ impl Responder {
         };
 
         let speaker = self.speaker_kind(&event, said).await;
-        let has_model = speaker == SpeakerKind::Model;
+        let has_model = speaker.reader.is_model();
         if has_model {
             self.under_way
                 .until_stored(&**runner.store(), session)
@@ -81,7 +82,7 @@ impl Responder {
         };
 
         let asked = Instant::now();
-        let answer = self.answer(&event, said, &mut history);
+        let answer = self.answer(&event, said, speaker, &mut history);
         let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
             Ok(Some(answer)) => answer,
             Ok(None) => return commit_step(runner.done_with(delivered)),
@@ -142,6 +143,7 @@ impl Responder {
         &self,
         event: &Envelope,
         said: &SessionEvent,
+        speaker: SpeakerKind,
         history: &mut SessionHistory,
     ) -> Result<Option<Utterance>, CompletionError> {
         let _permit = self.speaking.acquire().await;
@@ -175,7 +177,7 @@ impl Responder {
                 Err(Interruption::Overtaken) => return Ok(None),
                 Err(Interruption::Stopped(None)) => None,
                 Err(Interruption::Outdated) => {
-                    SessionHistory::load(parts, world, said, SpeakerKind::Model).await
+                    SessionHistory::load(parts, world, said, speaker).await
                 }
             };
 
@@ -193,19 +195,27 @@ impl Responder {
     }
 
     async fn speaker_kind(&self, event: &Envelope, said: &SessionEvent) -> SpeakerKind {
-        let Some(runtime) = self.parts.runner.runtime(&event.world) else {
-            return SpeakerKind::Script;
-        };
-        let world = runtime.engine.world();
         let runner = &self.parts.runner;
+        let runtime = runner.runtime(&event.world);
+        let found = runtime.as_ref().and_then(|runtime| {
+            Some((runtime, runtime.engine.world().character(&event.recipient)?))
+        });
+        let Some((runtime, me)) = found else {
+            return SpeakerKind {
+                reader: HistoryReader::Script,
+                needs_memories: false,
+            };
+        };
+
+        let world = runtime.engine.world();
         let has_facts = !world.plot.facts.is_empty()
             || !runner.facts.of(world, &**runner.store()).await.is_empty();
-        match world.character(&event.recipient) {
-            Some(me) if chat_model(&runtime, me).is_some() => SpeakerKind::Model,
-            Some(me) if has_facts || needs_memories(&runtime, me, &said.content) => {
-                SpeakerKind::ScriptWithMemories
-            }
-            _ => SpeakerKind::Script,
+        let reader = HistoryReader::of(runtime, me, 1).await;
+        SpeakerKind {
+            reader,
+            needs_memories: reader.is_model()
+                || has_facts
+                || needs_memories(runtime, me, &said.content),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Reads the lines of a session for an answer, and finds out whether an answer is still needed.
 
 use crate::chat::parts::ChatParts;
-use crate::talk::history::{HistorySpan, WitnessedLines};
+use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
 use parlor_model::room::RoomLine;
 use parlor_model::{
     AnswerState, AnswerTask, LineCare, MessageId, Session, SessionEvent, SessionLine, SpeakerRole,
@@ -16,10 +16,10 @@ use uuid::Uuid;
 
 /// Who will write an answer, which determines how much has to be read for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum SpeakerKind {
-    Model,
-    Script,
-    ScriptWithMemories,
+pub(super) struct SpeakerKind {
+    pub(super) reader: HistoryReader,
+    /// False for a script that needs nothing but the latest lines.
+    pub(super) needs_memories: bool,
 }
 
 /// The input to an answer.
@@ -47,14 +47,14 @@ impl SessionHistory {
         said: &SessionEvent,
         speaker: SpeakerKind,
     ) -> Option<Self> {
-        let reader = HistoryReader {
+        let reader = SessionReader {
             parts,
             said,
             world,
             speaker,
         };
         let runner = &parts.runner;
-        if speaker != SpeakerKind::Model && said.task.is_none() {
+        if !speaker.reader.is_model() && said.task.is_none() {
             return runner.retry_forever("history", || reader.latest()).await;
         }
         runner.retry_forever("history", || reader.current()).await
@@ -97,7 +97,7 @@ impl SessionHistory {
 }
 
 /// Reads the history for one event.
-struct HistoryReader<'a> {
+struct SessionReader<'a> {
     parts: &'a ChatParts,
     said: &'a SessionEvent,
     world: &'a World,
@@ -107,9 +107,9 @@ struct HistoryReader<'a> {
 /// `None` if the event needs no answer.
 type HistoryResult = PortResult<Option<SessionHistory>>;
 
-impl HistoryReader<'_> {
+impl SessionReader<'_> {
     fn span(&self, through: u32) -> HistorySpan {
-        HistorySpan::through(through, self.world, self.speaker == SpeakerKind::Model)
+        HistorySpan::through(through, self.world, self.speaker.reader)
     }
 
     /// The lines up to one that was just said. A script answers every line, and under load reads only the cache.
@@ -125,7 +125,7 @@ impl HistoryReader<'_> {
                 .is_some_and(|line| line.id == id && !line.changes.deleted)
         };
 
-        if self.speaker == SpeakerKind::Script
+        if !self.speaker.needs_memories
             && let Ok(Some(lines)) = self.parts.cache.lines(session, order, span.lines()).await
             && ends_with_it(&lines)
         {
@@ -137,7 +137,7 @@ impl HistoryReader<'_> {
             return Ok(None);
         }
         let mut history = SessionHistory::new(span, self.read_stored(span).await?, answer);
-        if self.speaker == SpeakerKind::ScriptWithMemories {
+        if self.speaker.needs_memories {
             history.session = store.session(session).await?;
         }
         Ok(ends_with_it(&history.lines).then_some(history))
@@ -248,9 +248,9 @@ impl HistoryReader<'_> {
             until = from;
         }
 
-        // Cache them for the next line. An unavailable cache logs its own error.
+        // Cache them for the next line, unless that needs more than the cache holds. An unavailable cache logs its own error.
         let latest = lines[lines.len().saturating_sub(LINES_MAX as usize)..].to_vec();
-        if !latest.is_empty() {
+        if !latest.is_empty() && span.lines() <= LINES_MAX {
             let latest = BTreeMap::from([(session, latest)]);
             let _ = self.parts.cache.add_lines(&latest).await;
         }

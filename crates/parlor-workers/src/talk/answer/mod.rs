@@ -40,7 +40,7 @@ const URGENT_RECALL_MAX: Duration = Duration::from_secs(2);
 pub(crate) struct Answerer {
     runner: Arc<StepRunner>,
     memory: TalkMemory,
-    treatments: Mutex<Treatments>,
+    treatments: Treatments,
 }
 
 impl Answerer {
@@ -48,7 +48,7 @@ impl Answerer {
         Self {
             memory: TalkMemory::new(runner.clone()),
             runner,
-            treatments: Mutex::default(),
+            treatments: Treatments::new(),
         }
     }
 
@@ -183,7 +183,7 @@ impl Answerer {
         dice: Dice,
     ) -> PortResult<Prompt> {
         let now = self.runner.clock().now();
-        let treatments = talk.treatments(&mut self.treatments.lock());
+        let treatments = talk.treatments(&self.treatments);
         let mut prompt = talk.prompt(world, &treatments, dice, now);
 
         prompt.crisis = talk.crisis(world);

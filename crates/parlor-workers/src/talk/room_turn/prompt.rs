@@ -4,7 +4,7 @@ use super::TurnWriter;
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
 use crate::talk::answer::PreparedAnswer;
-use crate::talk::history::{HistorySpan, WitnessedLines};
+use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
 use crate::turn::{TurnContext, chat_model};
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_model::prompt::lore_for;
@@ -56,7 +56,9 @@ impl TurnWriter<'_> {
                 last = Some(original);
             }
         }
-        let span = HistorySpan::through(before - 1, runtime.engine.world(), has_model);
+
+        let reader = HistoryReader::of(&runtime, &context.me, room.members.len() - 1).await;
+        let span = HistorySpan::through(before - 1, runtime.engine.world(), reader);
         let witnessed = WitnessedLines {
             span,
             lines: store.heard_lines(&filter_of(&context, span)).await?,

@@ -120,17 +120,12 @@ impl<'a> DatedLines<'a> {
 impl ChatLayout<'_> {
     pub(in crate::llm) fn memory_room(&self) -> MemoryRoom {
         let lines_out_of_sight = self.lines_out_of_sight();
-        let tokens = self.room_beside(self.history_used(lines_out_of_sight));
+        let tokens = self.room_beside(self.tokens_from(lines_out_of_sight));
         MemoryRoom {
             lines_out_of_sight,
             tokens,
             relevant_tokens: tokens.min(self.relevant_tokens_max()),
         }
-    }
-
-    fn history_used(&self, first: usize) -> usize {
-        let lines = self.prompt.memory.iter().enumerate().skip(first);
-        lines.map(|(index, line)| self.cost(index, line)).sum()
     }
 
     /// Returns the tokens available to memories next to a history of this many tokens.
@@ -147,7 +142,7 @@ impl ChatLayout<'_> {
     /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
     /// history that has outgrown the context is repeatedly trimmed and grows again, so it keeps its whole budget.
     fn standing_room(&self, first: usize, summary: usize) -> usize {
-        let used = self.history_used(first);
+        let used = self.tokens_from(first);
         let mut steps = HISTORY_STEPS
             .into_iter()
             .map(|share| self.history_tokens / share);
