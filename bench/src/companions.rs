@@ -240,11 +240,8 @@ impl Rounds {
         report.add(Figure::new(name, "lines/s", spread(&self.bare_hops)));
         let name = format!("lines answered, {EAGER} people who wait for nothing else");
         report.add(Figure::new(name.clone(), "lines/s", spread(&self.lines)));
-        report.add(Figure::new(
-            format!("{name} ÷ bare broker"),
-            "",
-            spread(&self.share),
-        ));
+        let share = Figure::new(format!("{name} ÷ bare broker"), "", spread(&self.share));
+        report.add(share.target(Target::AtLeast(0.6)));
     }
 }
 

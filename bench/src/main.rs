@@ -57,7 +57,7 @@ enum Item {
     Dialects,
     /// What a line of a language model costs beside the model, and very many calls at once
     Llm,
-    /// What a long streamed answer costs, and how far the text of many people is behind the model
+    /// What a streamed answer costs, also late in a long talk, and how far the text of many people is behind the model
     Streaming,
     /// A run in which everybody's companions talk, into PostgreSQL and SQLite
     Generation,

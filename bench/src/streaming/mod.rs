@@ -3,6 +3,7 @@
 
 mod audience;
 mod door;
+mod long_talk;
 mod servers;
 
 use self::audience::AudienceResult;
@@ -19,6 +20,7 @@ use std::time::Duration;
 /// The lengths of answers, in characters. The second is about what a model may write by default.
 const LENGTHS: [usize; 3] = [1_000, 4_000, 40_000];
 const PIECE_CHARS: usize = 7;
+const BARE_RELAY: &str = "bare relay";
 /// One person gets this many answers in a row, or as many as a server gives in this much processor time.
 const ANSWERS_MAX: u32 = 20;
 const TIME_MAX: Duration = Duration::from_secs(2);
@@ -49,7 +51,7 @@ pub(crate) async fn measure(
         door("Parlor's chat", DoorKind::Chat, parlor.address, pid),
         door("Parlor's /v1", DoorKind::V1, parlor.address, pid),
         door(
-            "bare relay",
+            BARE_RELAY,
             DoorKind::Peer("none"),
             relay.address,
             relay.pid()?,
@@ -68,6 +70,8 @@ pub(crate) async fn measure(
     }
     let costs = costs(&doors, setting.rounds).await?;
     tell_costs(report, &doors, &costs);
+    long_talk::measure(doors[0], setting.rounds, report).await?;
+
     let mut audiences = Vec::new();
     for door in &doors {
         match audience::listen(*door, &stub, people).await {
@@ -138,7 +142,13 @@ fn tell_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
         for (door, ours) in all().filter(|(door, _)| door.is_parlor()) {
             for (other, theirs) in all().filter(|(other, _)| !other.is_parlor()) {
                 let name = format!("{} ÷ {}", title(door), other.name);
-                report.add(ratio(name, &ours[length], &theirs[length]));
+                let figure = ratio(name, &ours[length], &theirs[length]);
+                let has_target =
+                    chars == LENGTHS[1] && door.kind == DoorKind::Chat && other.name == BARE_RELAY;
+                report.add(match has_target {
+                    true => figure.target(Target::AtMost(3.0)),
+                    false => figure,
+                });
             }
         }
     }

@@ -48,7 +48,8 @@ impl ParlorServer {
         });
         let dir = tempfile::tempdir()?;
         let settings = format!(
-            "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\nllm_concurrency_max = {calls_max}\n",
+            "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\nllm_concurrency_max = {calls_max}\n\
+             [limits]\nlines_per_minute = 1000000\n",
             stub.url
         );
         std::fs::write(dir.path().join("parlor.toml"), settings)?;
