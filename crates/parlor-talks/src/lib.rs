@@ -17,6 +17,7 @@ mod planner;
 mod seat;
 mod stored;
 mod subscription;
+mod tracer;
 mod withholding;
 mod witnesses;
 
@@ -30,6 +31,7 @@ pub use planner::RoomCast;
 pub use seat::{SeatRequest, TalkSeat};
 pub use stored::{LinePage, StoredTalk, TalkForm, TalkRef};
 pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
+pub use tracer::{TalkTracer, TracedTalk};
 
 use parlor_model::{AccountId, World};
 use parlor_ports::chat::{Chat, ChatError, Visitor};

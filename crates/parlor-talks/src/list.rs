@@ -2,8 +2,9 @@
 
 use crate::{StoredTalk, Talks};
 use parlor_model::Slug;
-use parlor_model::room::{NamedRoomLine, RoomLine};
+use parlor_model::room::{NamedRoomLine, RoomCharacter, RoomLine};
 use parlor_ports::PortResult;
+use parlor_ports::memories::Acquaintance;
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::ROOMS_LISTED_MAX;
@@ -97,6 +98,24 @@ impl Talks {
         talks.extend(rooms.into_iter().map(StoredTalk::from));
         talks.sort_by_key(|talk| Reverse(talk.room.updated_at));
         Ok((talks, chats.next.is_none()))
+    }
+
+    /// The characters of the rooms of which a person is or was a member, each with its world.
+    pub async fn met_in_rooms(&self, account: Uuid) -> PortResult<Vec<(Slug, RoomCharacter)>> {
+        self.store.room_characters(account).await
+    }
+
+    /// True if the person has a talk with the character.
+    pub async fn has_met(&self, of: &Acquaintance) -> PortResult<bool> {
+        let in_rooms = self.met_in_rooms(of.owner).await?;
+        let mut in_rooms = in_rooms.iter();
+        if in_rooms.any(|(world, me)| *world == of.world && me.slug == of.character) {
+            return Ok(true);
+        }
+
+        let with = Some((of.world.clone(), of.character.clone()));
+        let chats = self.chats_of(of.owner, with, None, 1).await?;
+        Ok(!chats.items.is_empty())
     }
 
     /// Some of the latest lines that a person heard before an order, oldest first: at most `limit`, and fewer if they

@@ -11,7 +11,6 @@ use parlor_model::{Slug, World};
 use parlor_ports::chat::ChatError;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::retention::UsedThing;
-use parlor_ports::sessions::SessionFilter;
 use uuid::Uuid;
 
 /// Finds a character that the person may meet, by id or slug.
@@ -103,7 +102,7 @@ async fn beyond_casts(
 ) -> Result<Vec<Acquaintance>, Problem> {
     let uuid = id.parse::<Uuid>().ok();
     let mut found = Vec::new();
-    for (world, me) in app.store.room_characters(person.account.0).await? {
+    for (world, me) in app.talks.met_in_rooms(person.account.0).await? {
         let is_id = |uuid| me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid;
         if me.slug.as_str() == id || uuid.is_some_and(is_id) {
             found.push(with(person, &world, &me.slug));
@@ -131,7 +130,7 @@ async fn narrowed_to_met(
 ) -> Result<Vec<Acquaintance>, Problem> {
     let mut met = Vec::new();
     for of in &found {
-        if has_met(app, of).await? {
+        if app.talks.has_met(of).await? {
             met.push(of.clone());
         }
     }
@@ -146,20 +145,6 @@ async fn narrowed_to_met(
         return Err(Problem::conflict("ambiguous_character", detail));
     }
     Ok(if met.is_empty() { found } else { met })
-}
-
-async fn has_met(app: &AppState, of: &Acquaintance) -> Result<bool, Problem> {
-    let in_rooms = app.store.room_characters(of.owner).await?;
-    let mut in_rooms = in_rooms.iter();
-    if in_rooms.any(|(world, me)| *world == of.world && me.slug == of.character) {
-        return Ok(true);
-    }
-    let filter = SessionFilter {
-        owner: of.owner,
-        with: Some((of.world.clone(), of.character.clone())),
-    };
-    let sessions = app.store.sessions(&filter, None, 1).await?;
-    Ok(!sessions.items.is_empty())
 }
 
 fn with(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {

@@ -4,16 +4,16 @@
 use super::facts::TracedFacts;
 use chrono::{DateTime, Utc};
 use parlor_engine::knowledge::{TalkKind, WitnessedLine, link_to_sources, put_in_order};
-use parlor_model::room::NARRATOR;
+use parlor_model::room::RoomLine;
 use parlor_model::{
-    AccountId, Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind,
-    Name, Session, Slug, SpeakerRole, World, words,
+    Conversation, ConversationId, ConversationKind, Message, MessageId, MessageKind, Name, Slug,
+    World, words,
 };
 use parlor_ports::PortResult;
 use parlor_ports::recall::{SearchRequest, Sort};
-use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::{ConversationFilter, MessageCursor, Store};
-use std::collections::{HashMap, HashSet};
+use parlor_talks::{TalkForm, TalkTracer, TracedTalk};
+use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 /// Maximum number of lines found.
@@ -252,99 +252,32 @@ impl<'a> LineSearch<'a> {
             if !self.may_read_on() {
                 break;
             }
-            match self.store.session(id).await? {
-                Some(session) => self.in_session(&session, file).await?,
-                None => self.in_room(id).await?,
-            }
-        }
-        Ok(())
-    }
-
-    async fn in_session(&mut self, session: &Session, file: Option<&World>) -> PortResult<()> {
-        let store = self.store;
-        let mut found = Vec::new();
-        let mut after = 0;
-        while after < session.lines {
-            let lines = store.session_lines(session.id, after, READ_AT_ONCE).await?;
-            after = lines.last().map_or(session.lines, |line| line.order);
-            found.extend(lines.into_iter().filter(|line| {
+            let is_wanted = |line: &RoomLine| {
                 self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot)
-            }));
-        }
-        self.private_lines = self.private_lines.saturating_add(session.lines);
-        if found.is_empty() {
-            return Ok(());
-        }
-        let account = self.store.account(AccountId(session.owner)).await?;
-        let person = account.as_ref().map_or(&session.username, |one| &one.name);
-        let person = Name::from(person.as_str());
-        let character = file.and_then(|world| world.character(&session.character));
-        let character = character.map(|character| character.name.clone());
-        let character = character.unwrap_or_else(|| session.address.as_str().into());
-        for line in found {
-            let plot = line.changes.plot;
-            let line = WitnessedLine {
-                id: line.id,
-                conversation: session.id,
-                talk: TalkKind::Session,
-                order: line.order,
-                from: match line.role {
-                    _ if plot.is_narration() => NARRATOR.into(),
-                    SpeakerRole::User => person.clone(),
-                    SpeakerRole::Ai => character.clone(),
-                },
-                audience: vec![person.clone(), character.clone()],
-                text: line.text,
-                at: line.at,
-                passes_on: None,
             };
-            self.facts.add_gossip(&line, &plot);
-            self.found.insert((session.id, line.id), line);
+            let tracer = TalkTracer {
+                store: self.store,
+                world: file,
+                lines_max: PRIVATE_LINES_MAX,
+                is_wanted: &is_wanted,
+            };
+            if let Some(talk) = tracer.trace(id).await? {
+                self.add_talk(id, talk);
+            }
         }
         Ok(())
     }
 
-    async fn in_room(&mut self, id: ConversationId) -> PortResult<()> {
-        let Some(room) = self.store.room(id).await? else {
-            return Ok(());
-        };
-        let mut filter = RoomLineFilter {
-            after: room.state.lines.saturating_sub(PRIVATE_LINES_MAX),
-            ..RoomLineFilter::first(id, READ_AT_ONCE).in_pieces()
-        };
-        let mut lines = HashMap::new();
-        let mut links = Vec::new();
-        while filter.after < room.state.lines {
-            let piece = self.store.room_lines(filter).await?;
-            filter.after = piece.last().map_or(room.state.lines, |line| line.order);
-            for line in piece {
-                links.extend(line.passes_on.map(|cause| (line.id, cause)));
-                if self.has_words(&line.text) || self.facts.is_told_in(&line.changes.plot) {
-                    lines.insert(line.id, line);
-                }
-            }
-        }
-        self.private_lines = self.private_lines.saturating_add(room.state.lines);
-        let mut carry: HashSet<_> = lines.keys().copied().collect();
-        // Gossip comes after its cause, so a backward pass finds the causes and a forward pass all their effects.
-        let backward = links.iter().rev().copied();
-        let forward = links.iter().map(|(gossip, cause)| (*cause, *gossip));
-        for (from, to) in backward.chain(forward) {
-            if carry.contains(&from) {
-                carry.insert(to);
-            }
-        }
-        for carrier in carry {
-            let line = match lines.remove(&carrier) {
-                None => self.store.room_line(id, carrier).await?,
-                found => found,
-            };
-            let Some(line) = line else { continue };
-            let named = room.named(line);
+    fn add_talk(&mut self, id: ConversationId, talk: TracedTalk) {
+        self.private_lines = self.private_lines.saturating_add(talk.length);
+        for named in talk.lines {
             let line = WitnessedLine {
                 id: named.line.id,
                 conversation: id,
-                talk: TalkKind::Room,
+                talk: match talk.form {
+                    TalkForm::Chat => TalkKind::Session,
+                    TalkForm::Room => TalkKind::Room,
+                },
                 order: named.line.order,
                 from: named.from,
                 audience: named.audience,
@@ -353,9 +286,8 @@ impl<'a> LineSearch<'a> {
                 passes_on: named.line.passes_on,
             };
             self.facts.add_gossip(&line, &named.line.changes.plot);
-            self.found.insert((line.conversation, line.id), line);
+            self.found.insert((id, line.id), line);
         }
-        Ok(())
     }
 
     fn has_words(&self, text: &str) -> bool {
