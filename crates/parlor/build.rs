@@ -1,19 +1,23 @@
-//! Has the linker make a release binary smaller, where it can.
+//! Passes options to the linker that make a release binary smaller, if the linker supports them.
 
 use std::env;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Identical functions are kept once, and the table of addresses is packed. Not every linker knows the
-/// first, nor every C library the second.
-const SMALLER: [&str; 2] = ["-Wl,--icf=all", "-Wl,-z,pack-relative-relocs"];
+/// Options that merge identical functions and pack the relocation table. Not every linker supports
+/// the first, and not every C library supports the second.
+const SIZE_OPTIONS: [&str; 2] = ["-Wl,--icf=all", "-Wl,-z,pack-relative-relocs"];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    // Packages are built with another profile, for other machines than this one.
-    let is_for_here = env::var("HOST") == env::var("TARGET");
-    if is_for_here && env::var("PROFILE").is_ok_and(|profile| profile == "release") {
-        for option in SMALLER.into_iter().filter(|option| works(option).is_some()) {
+
+    // Packages are built with another profile, because they run on other machines.
+    let is_native = env::var("HOST") == env::var("TARGET");
+    if is_native && env::var("PROFILE").is_ok_and(|profile| profile == "release") {
+        for option in SIZE_OPTIONS
+            .into_iter()
+            .filter(|option| works(option).is_some())
+        {
             println!("cargo::rustc-link-arg-bins={option}");
         }
     }
@@ -24,6 +28,7 @@ fn works(option: &str) -> Option<()> {
     let program = Path::new(&env::var_os("OUT_DIR")?).join("probe");
     let source = program.with_extension("rs");
     std::fs::write(&source, "fn main() {}").ok()?;
+
     let flags = env::var("CARGO_ENCODED_RUSTFLAGS").unwrap_or_default();
     let mut rustc = Command::new(env::var_os("RUSTC")?);
     rustc
@@ -33,6 +38,7 @@ fn works(option: &str) -> Option<()> {
         .arg(&source)
         .arg("-o")
         .arg(&program);
+
     let succeeds = |command: &mut Command| {
         let status = command.stderr(Stdio::null()).status();
         status.is_ok_and(|status| status.success())

@@ -120,7 +120,8 @@ pub(crate) struct RunArgs {
     pub(crate) keep_going: bool,
 }
 
-/// Offers the roles in help and completions, but takes any word: only a world knows the names of its members.
+/// Offers the roles in help and completions, but accepts any word, because the names of places,
+/// characters and dialects depend on the world.
 #[derive(Clone)]
 struct RoleOrMember;
 

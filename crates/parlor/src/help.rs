@@ -1,4 +1,4 @@
-//! `parlor --help`: the commands, grouped by what people come for. clap has one heading for all of them.
+//! Groups the commands in `parlor --help` by task, because clap puts them all under one heading.
 
 use clap::Command;
 
@@ -39,7 +39,7 @@ pub(crate) fn grouped(parlor: Command) -> Command {
     parlor.help_template(template)
 }
 
-/// Some commands, laid out and wrapped by clap.
+/// Renders a list of the named commands, laid out and wrapped by clap.
 fn list(parlor: &Command, names: &'static str) -> String {
     let entry =
         |name| Some(Command::new(name).about(parlor.find_subcommand(name)?.get_about()?.clone()));

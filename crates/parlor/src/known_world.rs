@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-/// Most roles read to find their worlds.
+/// The maximum number of roles that are read to find their worlds.
 const ROLES_MAX: u32 = 1_000;
 
 /// A world that exists.
@@ -33,6 +33,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
         Ok(world) => return Ok(of_file(world)),
         Err(problem) => problem,
     };
+
     // The file may be gone, or be of an older version.
     let stem = name.strip_suffix(".toml").map(Path::new);
     let stem = stem.and_then(|path| path.file_name()?.to_str());
@@ -41,6 +42,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     for role in store.roles(ROLES_MAX).await? {
         known.extend(role.report.worlds);
     }
+
     if let Ok(slug) = &slug {
         if known.contains(slug) {
             let name = slug.clone();
@@ -53,6 +55,7 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
             return Ok(of_file(world));
         }
     }
+
     if Path::new(name).is_file() {
         return Err(problem);
     }

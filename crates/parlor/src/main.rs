@@ -1,4 +1,5 @@
-//! The command line: arguments in, a call, text out. `parlor-server` puts its processes together.
+//! The `parlor` command. It parses arguments, calls the other crates and prints the results.
+//! `parlor-server` assembles the server's processes.
 
 mod args;
 mod cli;
@@ -27,7 +28,7 @@ const BROKEN_PIPE: u8 = 128 + 13;
 
 fn main() -> ExitCode {
     let cli = spelling::command_line();
-    // Every HTTP client of this process needs it, whether it speaks TLS or not.
+    // Every HTTP client in this process needs the TLS provider, even one that doesn't use TLS.
     parlor_dialect::llm::install_tls();
     // Threads inherit the niceness of the thread that starts them.
     if let Command::Run(args) = &cli.command
@@ -35,6 +36,7 @@ fn main() -> ExitCode {
     {
         eprintln!("parlor: can't lower the priority, continuing anyway: {error}");
     }
+
     let runtime = match tokio::runtime::Runtime::new() {
         Ok(runtime) => runtime,
         Err(error) => {
@@ -42,10 +44,12 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let ended = runtime.block_on(run(cli));
+
+    let result = runtime.block_on(run(cli));
     telemetry::traces::close();
     runtime.shutdown_background();
-    match ended {
+
+    match result {
         Ok(ExitStatus::Success) => ExitCode::SUCCESS,
         Ok(ExitStatus::FoundProblems) => ExitCode::from(1),
         Err(error) if is_broken_pipe(&error) => ExitCode::from(BROKEN_PIPE),
@@ -59,25 +63,27 @@ fn main() -> ExitCode {
 
 async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
     let flags = &cli.settings;
-    // Only the commands that call this write a log. `top` must not: it would be written across the screen.
+    // Only the commands that call this write a log. `top` must not, because the log would garble
+    // its screen.
     let config = || command_config(flags);
     let url_of = |server: &ServerArgs| server_url(server.url.as_deref(), flags);
+
     match cli.command {
         Command::Up(args) => {
             let config = server_config(flags, false)?;
             parlor_lesson::attend(Some(config.settings.listen));
-            let ended = if args.split {
+            let result = if args.split {
                 commands::up::split::run(&config, flags, args).await
             } else {
                 commands::up::run(&config, args).await
             };
-            ended.inspect_err(|error| log_failure(&config, error))
+            result.inspect_err(|error| log_failure(&config, error))
         }
         Command::Run(args) => {
             let config = server_config(flags, !args.quiet)?;
             parlor_lesson::attend(None);
-            let ended = commands::run::run(&config, args).await;
-            ended.inspect_err(|error| log_failure(&config, error))
+            let result = commands::run::run(&config, args).await;
+            result.inspect_err(|error| log_failure(&config, error))
         }
         Command::Account(command) => commands::account::run(&config()?, command).await,
         Command::Retention(args) => commands::retention::run(&config()?, args).await,
@@ -165,7 +171,8 @@ fn server_url(named: Option<&str>, flags: &SettingsArgs) -> String {
     named.map_or_else(|| addresses::url_of(listen()), addresses::url)
 }
 
-/// Somebody closed our standard output (`parlor export | head`): nothing to complain about.
+/// Whether standard output was closed, as in `parlor export | head`. That is not reported as an
+/// error.
 fn is_broken_pipe(error: &anyhow::Error) -> bool {
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref());
     causes.any(|cause: &std::io::Error| cause.kind() == std::io::ErrorKind::BrokenPipe)

@@ -8,13 +8,13 @@ use parlor_ports::store::{ConversationFilter, Store};
 /// How many of the latest conversations are searched for a prefix.
 const SEARCHED_MAX: usize = 100_000;
 const READ_AT_ONCE: u32 = 1_000;
-/// Most candidates listed in an error.
+/// The maximum number of candidates that are listed in an error.
 const NAMED_MAX: usize = 5;
 /// The shortest prefix: as many characters as the terminal shows.
 const CHARS_MIN: usize = 4;
 
 /// Whether the text could be an id or a prefix of one.
-pub(crate) fn could_be(text: &str) -> bool {
+pub(crate) fn could_be_id(text: &str) -> bool {
     text.parse::<ConversationId>().is_ok()
         || (text.len() >= CHARS_MIN && text.chars().all(|c| c.is_ascii_hexdigit() || c == '-'))
 }
@@ -29,28 +29,35 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
         {
             bail!(month.archive_notice(format_args!("conversation {id}")));
         }
-    } else if could_be(text) {
+    } else if could_be_id(text) {
         let mut after = None;
         for _ in 0..SEARCHED_MAX / READ_AT_ONCE as usize {
             let page = store
                 .conversations(&ConversationFilter::default(), after, READ_AT_ONCE)
                 .await?;
-            found.extend(page.items.into_iter().filter(|one| begins(one.id, text)));
+            found.extend(
+                page.items
+                    .into_iter()
+                    .filter(|one| has_prefix(one.id, text)),
+            );
             after = page.next;
             if after.is_none() {
                 break;
             }
         }
     }
-    only(text, found)
+    single_match(text, found)
 }
 
-pub(crate) fn begins(id: ConversationId, text: &str) -> bool {
+pub(crate) fn has_prefix(id: ConversationId, text: &str) -> bool {
     id.to_string().starts_with(&text.to_lowercase())
 }
 
 /// The only conversation in `found`, which holds the matches for `text`, newest first.
-pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<Conversation> {
+pub(crate) fn single_match(
+    text: &str,
+    mut found: Vec<Conversation>,
+) -> anyhow::Result<Conversation> {
     if found.len() > 1 {
         let line = |one: &Conversation| {
             let at = minute(one.created_at);
@@ -65,7 +72,7 @@ pub(crate) fn only(text: &str, mut found: Vec<Conversation>) -> anyhow::Result<C
     }
     match found.pop() {
         Some(one) => Ok(one),
-        None if could_be(text) => bail!("the store has no conversation {text}"),
+        None if could_be_id(text) => bail!("the store has no conversation {text}"),
         None => bail!(
             "'{text}' is not a conversation's id, nor its first {CHARS_MIN} characters or more"
         ),

@@ -10,7 +10,7 @@ use clap::{Command, CommandFactory, FromArgMatches};
 use parlor_model::spelling::suggest;
 use std::ffi::OsString;
 
-/// Most words rewritten in one command line.
+/// The maximum number of words that are rewritten in one command line.
 const CHANGES_MAX: usize = 8;
 
 /// Parses this process's command line, and exits if it is invalid.
@@ -39,6 +39,7 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
     else {
         return None;
     };
+
     let command = command_of(words);
     let is_refused = |word: &OsString| {
         word.to_str()
@@ -49,6 +50,7 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
         .to_str()?
         .split_once('=')
         .map(|(_, value)| OsString::from(value));
+
     let has_flag = |name| {
         command
             .get_arguments()
@@ -58,7 +60,8 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
         .get_positionals()
         .any(|argument| argument.get_id().as_str().starts_with("world"));
     let looks_like_server = refused.contains(':') || refused.parse::<u16>().is_ok();
-    let instead: Vec<OsString> = match refused.as_str() {
+
+    let replacement: Vec<OsString> = match refused.as_str() {
         "--world" if takes_world => value.into_iter().collect(),
         "--port" => std::iter::once("--listen".into()).chain(value).collect(),
         flag if flag.starts_with('-') => return None,
@@ -66,7 +69,7 @@ fn respell(words: &mut Vec<OsString>, error: &clap::Error) -> Option<()> {
         world if has_flag("world") => vec!["--world".into(), world.into()],
         _ => return None,
     };
-    words.splice(at..=at, instead);
+    words.splice(at..=at, replacement);
     Some(())
 }
 
@@ -89,6 +92,7 @@ fn with_hint(mut error: clap::Error, words: &[OsString]) -> clap::Error {
             .unwrap_or(words.len());
         let command = command_of(&words[..before]);
         let names: Vec<_> = command.get_subcommands().map(Command::get_name).collect();
+
         let one_letter_off = |name: &&&str| {
             let letters = name.bytes().zip(typed.bytes());
             name.len() == typed.len() && letters.filter(|(a, b)| a != b).count() == 1
@@ -119,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn a_world_and_a_server_are_named_either_way() {
+    fn worlds_and_servers_can_be_given_as_arguments_or_as_flags() {
         for (typed, released) in [
             ("play --world hogwarts --seed 7", "play hogwarts --seed 7"),
             (
@@ -146,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_mistyped_is_still_refused_with_a_hint() {
+    fn a_typo_is_still_refused_with_a_hint() {
         for (typed, hint) in [
             ("uo", "'up'"),
             ("docter", "'doctor'"),

@@ -1,4 +1,4 @@
-//! `parlor account`: the people who sign in. Works beside a running server.
+//! `parlor account`: manages the accounts of people who sign in. Works alongside a running server.
 
 mod relink;
 
@@ -24,7 +24,7 @@ use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read, Stdin};
 
-/// Most bytes of a password read from standard input.
+/// The maximum number of bytes that are read from standard input for a password.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
 
 #[derive(Debug, Subcommand)]
@@ -100,7 +100,8 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         _ => StoreAccess::Write,
     };
     let store = store_reader::open(config, access).await?;
-    let done = match command {
+
+    let result = match command {
         AccountCommand::List { json } => list(&*store, json).await,
         AccountCommand::Create(args) => create(&*store, args).await,
         AccountCommand::Invite { count, expires } => invite(&*store, count, expires).await,
@@ -109,8 +110,9 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Relink(args) => relink::run(config, &*store, args).await,
         AccountCommand::Remove { username, .. } => remove(&*store, &*cache, &username).await,
     };
+
     store.close().await;
-    done.map(|()| ExitStatus::Success)
+    result.map(|()| ExitStatus::Success)
 }
 
 async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()> {
@@ -122,6 +124,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
     if store.account_named(&username).await?.is_some() {
         bail!("the username '{username}' is taken: choose another one");
     }
+
     let password = read_password(&username)?;
     let hash = hash(password).await?;
     let account = Account {
@@ -134,6 +137,7 @@ async fn create(store: &dyn Store, args: AccountCreateArgs) -> anyhow::Result<()
         last_login_at: None,
         gossip: true,
     };
+
     match store.create_account(&account, &hash).await? {
         CreateResult::Created if args.json => say(&json_line(&account)),
         CreateResult::Created => say(&line(&account, Terminal::stdout())),
@@ -171,16 +175,20 @@ async fn hash(password: String) -> anyhow::Result<parlor_ports::accounts::Passwo
 /// Reads the password from the first line of standard input, prompting if that is a terminal.
 fn read_password(username: &Username) -> anyhow::Result<String> {
     let stdin = std::io::stdin();
-    let is_asked = stdin.is_terminal();
-    if is_asked {
+    let is_interactive = stdin.is_terminal();
+    if is_interactive {
         eprint!("password of {username}: ");
     }
-    let echo = is_asked.then(|| HiddenInput::off(&stdin)).transpose()?;
+    let echo = is_interactive
+        .then(|| HiddenInput::off(&stdin))
+        .transpose()?;
+
     let mut line = String::new();
     let mut input = stdin.lock().take(PASSWORD_READ_MAX);
     let read = input.read_line(&mut line);
     drop(echo);
     read.context("the password can't be read from standard input")?;
+
     let password = line.trim_end_matches(['\n', '\r']);
     match objection(password, username.as_str()) {
         Some(why) => bail!("{why} (it is read from standard input)"),
@@ -213,20 +221,22 @@ impl Drop for HiddenInput {
 async fn list(store: &dyn Store, as_json: bool) -> anyhow::Result<()> {
     let terminal = Terminal::stdout();
     let mut after: Option<Username> = None;
+
     loop {
-        let some = store.accounts(after.as_ref(), ACCOUNTS_MAX).await?;
-        if some.is_empty() {
+        let page = store.accounts(after.as_ref(), ACCOUNTS_MAX).await?;
+        if page.is_empty() {
             break;
         }
-        for account in &some {
+        for account in &page {
             if as_json {
                 say(&json_line(account))?;
             } else {
                 say(&line(account, terminal))?;
             }
         }
-        after = some.last().map(|account| account.username.clone());
+        after = page.last().map(|account| account.username.clone());
     }
+
     if after.is_none() && !as_json {
         say("there are no accounts: 'parlor account create' makes one")?;
     }
@@ -252,9 +262,9 @@ async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
 
 async fn remove(store: &dyn Store, cache: &dyn Cache, username: &str) -> anyhow::Result<()> {
     let account = find(store, username).await?;
-    let gone = store.delete_sessions_of(account.id.0).await?;
+    let deleted_sessions = store.delete_sessions_of(account.id.0).await?;
     // An unavailable cache has already logged that, and its entries expire within the hour.
-    let _ = cache.forget(&gone).await;
+    let _ = cache.forget(&deleted_sessions).await;
     store.delete_account(account.id).await?;
     say(&format!("removed: {}", account.username))
 }
@@ -269,12 +279,12 @@ async fn find(store: &dyn Store, username: &str) -> anyhow::Result<Account> {
 }
 
 fn line(account: &Account, terminal: Terminal) -> String {
-    let came = account.last_login_at.map_or_else(
+    let last_login = account.last_login_at.map_or_else(
         || "never came".to_owned(),
         |at| format!("came {}", minute(at)),
     );
     format!(
-        "{}  {}  {} coins  made {}  {came}  {}",
+        "{}  {}  {} coins  made {}  {last_login}  {}",
         terminal.bold(account.username.as_str()),
         account.role.as_str(),
         account.coins,
@@ -283,10 +293,11 @@ fn line(account: &Account, terminal: Terminal) -> String {
     )
 }
 
-/// A name, safe to print. Names from earlier versions may contain characters that reverse the rest of the line.
+/// Makes a name safe to print. Names from earlier versions may contain characters that reverse the
+/// rest of the line.
 fn shown(name: &str) -> String {
-    let seen: String = name.chars().filter(|c| !is_hidden(*c)).collect();
-    plain(&seen)
+    let visible: String = name.chars().filter(|c| !is_hidden(*c)).collect();
+    plain(&visible)
 }
 
 /// The account as JSON, with hidden characters escaped.
@@ -323,7 +334,7 @@ mod tests {
     use chrono::DateTime;
 
     #[test]
-    fn an_account_is_one_line_without_anything_secret() {
+    fn an_account_is_printed_as_one_line_without_secrets() {
         let account = Account {
             id: AccountId(uuid::Uuid::nil()),
             username: Username::new("marla").unwrap(),
@@ -341,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_of_old_turns_nothing_round() {
+    fn hidden_characters_in_a_name_are_removed_or_escaped() {
         let account = Account {
             id: AccountId(uuid::Uuid::nil()),
             username: Username::new("marla").unwrap(),

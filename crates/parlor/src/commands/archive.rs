@@ -1,7 +1,8 @@
-//! `parlor archive`: moves old months of the worlds' own life into compressed JSON Lines, and back.
+//! `parlor archive`: moves old months of the worlds' history into compressed JSON Lines, and back.
 //!
-//! What is removed from the store is what has been read back from a complete file on disk. A run that is killed leaves
-//! the rest in the store, for the next run and its file.
+//! Items are removed from the store only after they have been read back from a complete file on
+//! disk. If a run is killed, the remaining items stay in the store, and the next run writes them to
+//! a new file.
 
 mod file;
 mod restore;
@@ -55,7 +56,7 @@ pub(crate) async fn run(config: &Config, args: ArchiveArgs) -> anyhow::Result<Ex
 /// The old items of one world and kind, oldest first.
 struct HistoryQueue {
     filter: HistoryFilter,
-    /// Empty only at the end.
+    /// The items that were read ahead. Empty only when there are no more.
     page: VecDeque<HistoryItem>,
 }
 
@@ -105,6 +106,7 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
         day <= now.date_naive(),
         "--before {day} is in the future: name a day in the past"
     );
+
     let mut before = Month::of(day.and_time(NaiveTime::MIN).and_utc()).begins();
     if before > now - KEY_LIFE {
         before = now - KEY_LIFE;
@@ -112,11 +114,13 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
             "the last 24 hours stay, since requests may still be repeated: run this again tomorrow",
         )?;
     }
+
     private::create_dir(dir).with_context(|| format!("'{}' can't be made", dir.display()))?;
     let mut queues = HistoryQueue::of_all_worlds(store, before).await?;
     if queues.iter().all(|queue| queue.page.is_empty()) {
         return say(&format!("the store has no month that ended before {day}"));
     }
+
     let bytes_before = store.size().await?.bytes;
     while let Some(month) = queues.iter().filter_map(HistoryQueue::month).min() {
         let mut file = ArchiveWriter::create(store, month, dir).await?;
@@ -127,6 +131,7 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
         }
         remove(store, &file.finish()?).await?;
     }
+
     store.reclaim_space(HistoryChange::Archived).await?;
     say(&format!(
         "the store had {bytes_before} bytes, and has {}",
@@ -134,7 +139,7 @@ async fn archive(store: &dyn Store, day: NaiveDate, dir: &Path) -> anyhow::Resul
     ))
 }
 
-/// Removes from the store what this archive has.
+/// Removes the items of this archive from the store.
 async fn remove(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
     let mut file = ArchiveReader::open(path)?;
     let mut removed = ItemCounts::default();
@@ -146,9 +151,10 @@ async fn remove(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
                 .remove_archived(&batch.world, batch.kind, &batch.items)
                 .await?,
         );
-        // A running server gets its turn.
+        // Pause, so that a running server can use the store too.
         tokio::time::sleep(began.elapsed()).await;
     }
+
     let bytes = std::fs::metadata(path)?.len();
     say(&format!(
         "{}: {removed} of {}, {bytes} bytes",

@@ -94,10 +94,11 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
         bail!("there is no file '{}'", file.display());
     }
 
-    // No server may use the store meanwhile. An empty store elsewhere is not the one that the data directory's
-    // server uses.
-    let is_apart = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
-    let _lock = if is_apart {
+    // Lock the data directory, so that no server uses the store meanwhile. A restore into
+    // PostgreSQL without --replace needs no lock: its target is empty, so it is not the store of
+    // this directory's server.
+    let needs_no_lock = file.is_some() && !replace && resolve::sqlite(&config.settings)?.is_none();
+    let _lock = if needs_no_lock {
         None
     } else {
         // The lock's own advice to use another data directory would not make a restore safe.
@@ -111,6 +112,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
             Err(other) => other,
         })?
     };
+
     if let Some(file) = file {
         let restored = restore::run(&config.settings, file, &args).await;
         restored.context("nothing was restored")?;
@@ -120,12 +122,13 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     let store = open_store(config).await?;
     if args.worlds.is_empty() {
         for name in store.worlds().await? {
-            let by_file =
+            let loaded =
                 worlds::load(&format!("{name}.toml")).or_else(|_| worlds::load(name.as_str()));
-            worlds.extend(by_file.ok().filter(|world| world.name == name));
+            worlds.extend(loaded.ok().filter(|world| world.name == name));
         }
     }
     let worlds = config.settings.bus_prefix.on(worlds);
+
     for world in &worlds {
         let requeued = requeue::world(&*store, world, &SystemClock).await?;
         say(&format!(
@@ -133,6 +136,7 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
             world.name
         ))?;
     }
+
     report_other_worlds(&*store, &worlds).await?;
     store.close().await;
     Ok(ExitStatus::Success)

@@ -10,7 +10,7 @@ use parlor_gateway::{BondsEvery, BondsRequest, WorldBonds};
 use parlor_server::config::Config;
 use std::io::{BufWriter, Write};
 
-/// Most lines read, counting back from the latest.
+/// The maximum number of lines that are read, counting back from the latest.
 const LINES_MAX: usize = 5_000_000;
 
 #[derive(Debug, clap::Args)]
@@ -54,6 +54,7 @@ pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<Exit
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there are no bonds to read: see --store");
     }
+
     let world = known_world::find(&*store, &args.world).await?.name;
     let every = args.every.map(|every| match every {
         BondsPeriodArg::Hour => BondsEvery::Hour,
@@ -67,13 +68,15 @@ pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<Exit
         lines_max: LINES_MAX,
     };
     let bonds = WorldBonds::read(&*store, &world, request).await?;
+
     let mut out = BufWriter::new(std::io::stdout());
     match args.format {
-        BondsFormat::Text => table(&bonds, &mut out)?,
+        BondsFormat::Text => write_table(&bonds, &mut out)?,
         BondsFormat::Json => writeln!(out, "{}", serde_json::to_string(&bonds)?)?,
         BondsFormat::Graphml => write!(out, "{}", bonds.graphml())?,
     }
     out.flush()?;
+
     if bonds.bonds.is_empty() {
         eprintln!("nobody in {world} has spoken to another in that time: the graph is empty");
     }
@@ -83,7 +86,7 @@ pub(crate) async fn run(config: &Config, args: BondsArgs) -> anyhow::Result<Exit
     Ok(ExitStatus::Success)
 }
 
-fn table(bonds: &WorldBonds, out: &mut impl Write) -> std::io::Result<()> {
+fn write_table(bonds: &WorldBonds, out: &mut impl Write) -> std::io::Result<()> {
     writeln!(out, "   lines  warmth  affinity  from → to")?;
     for bond in &bonds.bonds {
         writeln!(

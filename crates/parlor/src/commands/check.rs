@@ -1,4 +1,4 @@
-//! `parlor check`: everything that is wrong with the files of worlds and experiments.
+//! `parlor check`: reports all problems in the files of worlds and experiments.
 
 use super::card::printable_note;
 use parlor_console::ExitStatus;
@@ -23,11 +23,13 @@ pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
             }
             checked.err().map_or_else(Vec::new, |problems| problems.0)
         };
+
         if problems.is_empty() && !json {
             say(&format!("{name}: good"))?;
         }
         all.extend(problems);
     }
+
     if json {
         say(&serde_json::to_string_pretty(&all)?)?;
     } else {

@@ -1,4 +1,4 @@
-//! `parlor config`: the settings in force and where each comes from.
+//! `parlor config`: prints the effective settings and where each comes from.
 
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -9,6 +9,7 @@ use parlor_server::config::{Config, connected_model};
 pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
     let mut rows = config.origins()?;
     rows.push(keys(config)?);
+
     if json {
         let items: Vec<_> = rows
             .iter()
@@ -17,6 +18,7 @@ pub(crate) fn run(config: &Config, json: bool) -> anyhow::Result<ExitStatus> {
         say(&serde_json::to_string_pretty(&items)?)?;
         return Ok(ExitStatus::Success);
     }
+
     let width =
         |pick: fn(&(String, String, String)) -> usize| rows.iter().map(pick).max().unwrap_or(0);
     let keys = width(|r| r.0.len());
@@ -41,6 +43,7 @@ fn keys(config: &Config) -> anyhow::Result<(String, String, String)> {
     {
         set.push(connected_model::ORIGIN.to_owned());
     }
+
     let variables = Provider::ALL.map(Provider::key_variable).join(", ");
     Ok(if set.is_empty() {
         let origin = format!("none of {variables}, nor one of them with _FILE");

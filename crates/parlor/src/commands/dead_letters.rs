@@ -1,4 +1,4 @@
-//! `parlor dead-letters`: messages that could not be handled.
+//! `parlor dead-letters`: lists, replays or drops messages that could not be handled.
 
 use super::store_reader::{self, StoreAccess};
 use crate::args::{DeadLetterSelection, DeadLetters};
@@ -21,11 +21,13 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
         DeadLetters::Replay(selection) | DeadLetters::Drop(selection) => &selection.which.world,
     };
     let named = name.as_deref().map(worlds::load).transpose()?;
+
     let access = match which {
         DeadLetters::List { .. } => StoreAccess::Read,
         _ => StoreAccess::Write,
     };
     let store = store_reader::open(config, access).await?;
+
     let world = match named {
         Some(world) => world,
         None => running_world(&*store).await?,
@@ -34,24 +36,25 @@ pub(crate) async fn run(config: &Config, which: DeadLetters) -> anyhow::Result<E
     let bus = resolve::bus(&config.settings, &store.store, Arc::new(SystemClock)).await?;
     bus.declare(&world.topology()).await?;
 
-    let mut ended = ExitStatus::Success;
+    let mut status = ExitStatus::Success;
     match which {
         DeadLetters::List { json, limit, .. } => list(&*bus, &world, json, limit).await?,
         DeadLetters::Replay(selection) => {
             let ids = distinct(selection);
             let sent = bus.replay_dead_letters(&world.name, &ids).await?;
             say(&format!("sent again: {sent}"))?;
-            ended = exit_status(&world, sent, &ids);
+            status = exit_status(&world, sent, &ids);
         }
         DeadLetters::Drop(selection) => {
             let ids = distinct(selection);
             let dropped = bus.drop_dead_letters(&world.name, &ids).await?;
             say(&format!("thrown away: {dropped}"))?;
-            ended = exit_status(&world, dropped, &ids);
+            status = exit_status(&world, dropped, &ids);
         }
     }
+
     bus.close().await;
-    Ok(ended)
+    Ok(status)
 }
 
 /// The deduplicated ids; empty means all.
@@ -85,9 +88,10 @@ async fn running_world(store: &dyn Store) -> anyhow::Result<Arc<World>> {
         return worlds::load(DEFAULT_WORLD);
     }
 
-    let is_alone = running.loaded.len() + running.unreadable.len() == 1;
+    let is_only_world = running.loaded.len() + running.unreadable.len() == 1;
     let mut loaded = running.loaded.iter();
-    if let Some(world) = loaded.find(|world| is_alone || world.name.as_str() == DEFAULT_WORLD) {
+    if let Some(world) = loaded.find(|world| is_only_world || world.name.as_str() == DEFAULT_WORLD)
+    {
         return Ok(world.clone());
     }
 

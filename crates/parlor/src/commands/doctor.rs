@@ -1,4 +1,5 @@
-//! `parlor doctor`: is everything there that a server needs? One line each, with the remedy.
+//! `parlor doctor`: checks everything that a server needs, and prints a line for each check, with a
+//! remedy if it fails.
 
 mod disk;
 mod models;
@@ -28,11 +29,11 @@ use std::time::Duration;
 
 /// The check of a backing server's version and configuration. Parlor still runs if it fails.
 const SERVER: &str = "server";
-/// With more outbox rows than this, something is probably not sending.
+/// If the outbox has this many rows, the relay is probably not sending them.
 const OUTBOX_MANY: u64 = 10_000;
 /// If the full-text index is this far behind, no indexer is running.
 const WORDS_BEHIND_SECONDS: i64 = 600;
-/// Most dead letters counted per world.
+/// The maximum number of dead letters that are counted per world.
 const DEAD_LETTERS_MAX: usize = 100;
 /// How long the gateway may take to answer.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
@@ -65,7 +66,7 @@ struct Finding {
     check: &'static str,
     ok: bool,
     detail: String,
-    /// What to do about it; empty when all is well.
+    /// How to fix the problem; empty if the check passed.
     remedy: String,
 }
 
@@ -99,6 +100,7 @@ pub(crate) async fn run(
     let mut findings = cache(config).await;
     findings.extend(disk::finding(&config.settings));
     findings.extend(disk::integrity(&config.settings));
+
     let gateway = gateway(url).await;
     if !gateway.ok && args.server.url.is_none() && disk::is_new(&config.settings) {
         findings.extend(models::findings(config, &or_default(named)?, None).await);
@@ -119,7 +121,7 @@ pub(crate) async fn run(
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = resolve::store(&config.settings, clock.clone()).await;
     let worlds = if named.is_empty() {
-        unnamed_worlds(store.as_deref().ok(), url, &mut findings).await?
+        worlds_to_examine(store.as_deref().ok(), url, &mut findings).await?
     } else {
         named
     };
@@ -128,13 +130,13 @@ pub(crate) async fn run(
     let mut usable_store = None;
     match store {
         Ok(store) => {
-            let of_store = store_findings(&*store, &worlds).await;
-            let is_well = of_store
+            let store_checks = store_findings(&*store, &worlds).await;
+            let is_ok = store_checks
                 .iter()
                 .all(|f| f.ok || ["outbox", "words", SERVER].contains(&f.check));
-            findings.extend(of_store);
+            findings.extend(store_checks);
             findings.extend(bus_findings(config, &store, clock.clone(), &worlds).await);
-            if is_well {
+            if is_ok {
                 findings.extend(storage::findings(&*store, clock.now()).await);
                 findings.extend(webhooks::findings(&*store, clock.now()).await);
                 findings.extend(people::issuer(config, &*store).await);
@@ -150,6 +152,7 @@ pub(crate) async fn run(
             "start the database, or check --store (the user, the password, the database's name)",
         )),
     }
+
     let roles = usable_store.as_ref().map(|(_, roles)| roles);
     findings.extend(models::findings(config, &worlds, roles).await);
 
@@ -167,13 +170,14 @@ pub(crate) async fn run(
             findings.push(roles::finding(roles, world, &config.settings));
         }
     }
+
     findings.extend(people::findings(config, usable_store, &worlds, args, url, clock.now()).await);
     report(&findings, args.json)
 }
 
 /// The worlds to examine when none is named: those that run, or else those in the store, or else the default one.
 /// Adds a finding that says which they are.
-async fn unnamed_worlds(
+async fn worlds_to_examine(
     store: Option<&dyn Store>,
     url: &str,
     findings: &mut Vec<Finding>,
@@ -229,11 +233,15 @@ async fn cache(config: &Config) -> Vec<Finding> {
         return vec![Finding::bad("cache", error, remedy)];
     }
     let report = cache.server_report().await;
-    answers("cache", cache.capabilities().name, report)
+    reachable_findings("cache", cache.capabilities().name, report)
 }
 
 /// The findings for a server that answers: its version and any warnings.
-fn answers(check: &'static str, name: &str, report: PortResult<ServerReport>) -> Vec<Finding> {
+fn reachable_findings(
+    check: &'static str,
+    name: &str,
+    report: PortResult<ServerReport>,
+) -> Vec<Finding> {
     // A server that can't give a report still counts as answering.
     let report = report.unwrap_or_default();
     let detail = if report.version.is_empty() {
@@ -253,7 +261,7 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
         let remedy = "start the database, or check --store";
         return vec![Finding::bad("store", error, remedy)];
     }
-    let mut findings = answers("store", store.name(), store.server_report().await);
+    let mut findings = reachable_findings("store", store.name(), store.server_report().await);
     findings.push(match store.pending_migrations().await {
         Ok(pending) if pending.is_empty() => Finding::good("migrations", "all applied"),
         Ok(pending) => Finding::bad(
@@ -289,7 +297,7 @@ async fn outbox(store: &dyn Store, worlds: &[Arc<World>]) -> Finding {
     }
 }
 
-/// How far the full-text index is behind what was said.
+/// Checks how far the full-text index lags behind the stored lines.
 async fn words(store: &dyn Store) -> Finding {
     let behind = match Recall::unindexed_since(store).await {
         Ok(since) => since.map_or(0, |since| (SystemClock.now() - since).num_seconds()),
@@ -319,6 +327,7 @@ async fn bus_findings(
             return vec![Finding::bad("bus", format!("{error:#}"), remedy)];
         }
     };
+
     if !bus.capabilities().shared {
         let detail = "embedded: it lives in the server's process, see gateway";
         let mut findings = vec![Finding::good("bus", detail)];
@@ -327,13 +336,15 @@ async fn bus_findings(
         }
         return findings;
     }
+
     let mut findings = match bus.ping().await {
-        Ok(()) => answers("bus", bus.capabilities().name, bus.server_report().await),
+        Ok(()) => reachable_findings("bus", bus.capabilities().name, bus.server_report().await),
         Err(error) => {
             let remedy = "start the broker, or check --bus";
             vec![Finding::bad("bus", error, remedy)]
         }
     };
+
     let identity = store.identity().await;
     for world in worlds {
         if let Ok(identity) = identity {
@@ -342,11 +353,13 @@ async fn bus_findings(
         findings.extend(inbox_findings(&*bus, world).await);
         findings.extend(dead_letters(&*bus, world).await);
     }
+
     bus.close().await;
     findings
 }
 
-/// Whether the world's messages belong to this store. `None` for an in-memory store, since this process has its own.
+/// Checks that the world's queues belong to this store. Returns `None` for an in-memory store,
+/// because this process can't see the server's.
 async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Finding> {
     if store.passing {
         return None;
@@ -375,7 +388,7 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
 
 /// Checks for dead letters. `None` if they can't be read; another finding says why.
 async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
-    // The bus learns the name of the world's dead-letter queue from this, and creates nothing.
+    // This tells the bus the name of the world's dead-letter queue, without creating anything.
     let mut topology = world.topology();
     topology.inboxes.clear();
     bus.add_routes(&topology).await.ok()?;
@@ -409,6 +422,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         Ok(inboxes) => inboxes,
         Err(error) => return vec![Finding::bad("inboxes", error, "check the bus")],
     };
+
     let list = |pick: fn(&InboxStatus) -> bool| {
         let picked = inboxes.iter().filter(|inbox| pick(inbox));
         let names: Vec<_> = picked.map(|inbox| inbox.name.as_str()).collect();
@@ -417,6 +431,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
     let missing = list(|i| !i.exists);
     let idle = list(|i| i.exists && i.consumers == 0);
     let waiting: u64 = inboxes.iter().map(|i| i.ready).sum();
+
     let declared = if missing.is_empty() {
         let detail = format!("{} declared, {waiting} messages wait", inboxes.len());
         Finding::good("inboxes", detail)
@@ -424,6 +439,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         let remedy = "start any role once: it declares and binds them";
         Finding::bad("inboxes", format!("missing: {missing}"), remedy)
     };
+
     let readers = readers(world);
     let consumed = if missing.is_empty() && idle.is_empty() {
         Finding::good("consumers", "every inbox has one")
@@ -434,6 +450,7 @@ async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {
         let remedy = format!("start whoever reads them: {readers}");
         Finding::bad("consumers", format!("nobody reads {idle}"), remedy)
     };
+
     vec![declared, consumed]
 }
 
@@ -471,11 +488,12 @@ async fn gateway(url: &str) -> Finding {
 
 /// Prints the findings. The exit status shows problems if any check failed.
 fn report(findings: &[Finding], json: bool) -> anyhow::Result<ExitStatus> {
-    let is_well = findings.iter().all(|finding| finding.ok);
-    let status = ExitStatus::success_if(is_well);
+    let is_ok = findings.iter().all(|finding| finding.ok);
+    let status = ExitStatus::success_if(is_ok);
     if json {
         return say(&serde_json::to_string_pretty(findings)?).map(|()| status);
     }
+
     let terminal = Terminal::stdout();
     for finding in findings {
         let mark = if finding.ok { "ok  " } else { "FAIL" };

@@ -1,5 +1,5 @@
-//! `parlor export`: a conversation or a world to standard output. Reads the store, so it works with
-//! and without a running server.
+//! `parlor export`: writes a conversation or a world to standard output. Reads the store, so it
+//! works with and without a running server.
 
 use super::read_store;
 use crate::args::ExportFormat;
@@ -15,7 +15,7 @@ use serde::Serialize;
 use std::collections::HashMap;
 use std::io::{BufWriter, Write};
 
-/// Items read in one go.
+/// The number of items read per query.
 const PAGE: u32 = 200;
 
 #[derive(Debug, clap::Args)]
@@ -51,26 +51,28 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to export: see --store");
     }
+
     let mut out = BufWriter::new(std::io::stdout().lock());
     match (&args.conversation, &args.world) {
-        (Some(id), _) if short_id::could_be(id) => {
+        (Some(id), _) if short_id::could_be_id(id) => {
             let found = short_id::conversation(&*store, id).await?;
-            one(&*store, &found, &args, &mut out).await?;
+            write_conversation(&*store, &found, &args, &mut out).await?;
         }
         (Some(world), _) | (None, Some(world)) => {
             let world = known_world::find(&*store, world).await?.name;
             let has_gaps = report_gaps(&*store, &world).await?;
-            if whole(&*store, &world, &args, &mut out).await? == 0 && !has_gaps {
+            if write_world(&*store, &world, &args, &mut out).await? == 0 && !has_gaps {
                 eprintln!("nothing has been said in {world} yet: the export is empty");
             }
         }
         (None, None) => bail!("say what to export: a conversation's id, or --world NAME"),
     }
+
     out.flush()?;
     Ok(ExitStatus::Success)
 }
 
-/// Says what an export of the world lacks, and returns whether there is anything.
+/// Reports the months that were removed from the store, and returns whether there are any.
 async fn report_gaps(store: &dyn Store, world: &Slug) -> anyhow::Result<bool> {
     let mut has_gaps = false;
     for kind in [HistoryKind::Conversations, HistoryKind::Posts] {
@@ -89,7 +91,7 @@ async fn report_gaps(store: &dyn Store, world: &Slug) -> anyhow::Result<bool> {
 }
 
 /// Writes all conversations of a world and returns their number.
-async fn whole(
+async fn write_world(
     store: &dyn Store,
     world: &Slug,
     args: &ExportArgs,
@@ -98,6 +100,7 @@ async fn whole(
     if args.format == ExportFormat::Markdown {
         writeln!(out, "# {world}\n")?;
     }
+
     let filter = ConversationFilter {
         world: Some(world.clone()),
         ..ConversationFilter::default()
@@ -108,7 +111,7 @@ async fn whole(
         let page = store.conversations(&filter, after, PAGE).await?;
         count += page.items.len();
         for conversation in &page.items {
-            one(store, conversation, args, out).await?;
+            write_conversation(store, conversation, args, out).await?;
         }
         after = page.next;
         if after.is_none() {
@@ -117,7 +120,7 @@ async fn whole(
     }
 }
 
-async fn one(
+async fn write_conversation(
     store: &dyn Store,
     conversation: &Conversation,
     args: &ExportArgs,

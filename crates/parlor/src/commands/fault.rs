@@ -43,24 +43,26 @@ struct FaultLine {
 
 pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let client = direct_client(ANSWER_WITHIN)?;
-    let all = format!("{}/api/faults", url.trim_end_matches('/'));
-    let one = |name: &str| {
+    let all_url = format!("{}/api/faults", url.trim_end_matches('/'));
+    let url_of = |name: &str| {
         FaultKind::named(name)
-            .map(|kind| format!("{all}/{}", kind.name()))
+            .map(|kind| format!("{all_url}/{}", kind.name()))
             .map_err(anyhow::Error::msg)
     };
+
     let words: Vec<_> = args.words.iter().map(String::as_str).collect();
     let request = match words[..] {
-        [] => client.get(&all),
-        [OFF] => client.delete(&all),
-        [OFF, kind] | [kind, OFF] => client.delete(one(kind)?),
+        [] => client.get(&all_url),
+        [OFF] => client.delete(&all_url),
+        [OFF, kind] | [kind, OFF] => client.delete(url_of(kind)?),
         [kind] => client
-            .put(one(kind)?)
+            .put(url_of(kind)?)
             .json(&json!({"for": args.lasts, "by": args.by, "share": args.share})),
         _ => {
             bail!("name one fault at a time, and its time with --for: parlor fault delay --for 20s")
         }
     };
+
     let answer = request.send().await;
     let answer = answer.with_context(|| {
         format!("nobody answers at {url}: start a server with parlor up --faults")
@@ -75,6 +77,7 @@ pub(crate) async fn run(args: &FaultArgs, url: &str) -> anyhow::Result<ExitStatu
             "this server was not started for faults: start one with parlor up --faults"
         )));
     }
+
     let mut lines = Vec::<FaultLine>::deserialize(&answer["items"])?;
     lines.retain(|line| words.is_empty() || line.seconds_left.or(line.seconds_ahead).is_some());
     if lines.is_empty() {

@@ -1,5 +1,6 @@
-//! `parlor forecast`: plays a world's companions for a year with simulated people, in a separate store, and reports
-//! the outcome month by month, so that anyone who changes a world's rule can see its effect.
+//! `parlor forecast`: simulates a year of a world's companions and their people in a separate
+//! store, and reports the outcome month by month. This shows the effect of a change to the world's
+//! rules.
 //!
 //! Runs, topics, attempts and meditation work as on a server, but with a simulated clock. All figures are computed
 //! from the rows in the store afterwards.
@@ -31,7 +32,7 @@ use std::sync::Arc;
 
 const SEED_DEFAULT: u64 = 7;
 /// When companions talk if the world has no schedule.
-const TIMES: [&str; 2] = ["0 6 * * *", "0 18 * * *"];
+const DEFAULT_SCHEDULE: [&str; 2] = ["0 6 * * *", "0 18 * * *"];
 
 #[derive(Debug, Args)]
 pub(crate) struct ForecastArgs {
@@ -60,11 +61,13 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let world = worlds::load(&args.world)?;
     let producer = Arc::new(parlor_server::process::schedule::producer(&world)?);
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
+
     let year = SystemClock.now().year();
     let first = args.from.or(NaiveDate::from_ymd_opt(year, 1, 1));
     let first = first.context("the first day of this year is not a valid date: give --from")?;
     let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
     let clock = Arc::new(ManualClock::new(begun));
+
     let scratch = ScratchDir::new()?;
     let file = match &args.keep {
         Some(file) if file.exists() => {
@@ -79,6 +82,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     };
     let store = resolve::store(&settings, clock.clone()).await?;
     wiring::migrate(&*store, false).await?;
+
     let until = begun + Days::new(u64::from(args.days));
     let rules = producer.generator().rules();
     let people = SimulatedPeople::sign_up(&*store, &world, rules, seed, args.people, begun).await?;
@@ -98,6 +102,7 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
         contact: Arc::default(),
     };
     simulate(&schedule, &role, &clock, begun..until, &people).await?;
+
     let report = YearReport::of(&*store, &world.name, &people.ids, begun).await?;
     store.close().await;
     if args.json {
@@ -123,12 +128,12 @@ impl ScratchDir {
 
 impl Drop for ScratchDir {
     fn drop(&mut self) {
-        // Anything left over is the system's to clean up.
+        // If this fails, the system cleans up its temporary directory eventually.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }
 
-/// Has companions talk on schedule, and people visit them an hour after each day's last run.
+/// Runs the companions' conversations on schedule. People visit an hour after each day's last run.
 async fn simulate(
     schedule: &Schedule,
     role: &ScheduleRole,
@@ -158,7 +163,7 @@ fn schedule_of(world: &World) -> anyhow::Result<Schedule> {
     if let Some(schedule) = &world.schedule {
         return Ok(schedule.clone());
     }
-    let schedule = Schedule::new(&TIMES.map(str::to_owned), "UTC", DEFAULT_BATCH);
+    let schedule = Schedule::new(&DEFAULT_SCHEDULE.map(str::to_owned), "UTC", DEFAULT_BATCH);
     schedule.map_err(|_| anyhow::anyhow!("the default schedule is invalid"))
 }
 

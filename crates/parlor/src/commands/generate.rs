@@ -1,4 +1,4 @@
-//! `parlor generate`: lets the companions of a world talk, now, once.
+//! `parlor generate`: generates one run of conversations between a world's companions.
 
 use super::{named_account, open_store};
 use anyhow::{Context, bail};
@@ -27,11 +27,11 @@ use std::time::Instant;
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
-/// Workers of a run that has the store to itself.
+/// The default number of workers when no server is using the store.
 const WORKERS_ALONE: usize = 4;
-/// Most roles read to find a running one.
+/// The maximum number of roles that are read to find a running one.
 const ROLES_MAX: u32 = 1_000;
-/// People read at a time in a dry run.
+/// The number of people read per query in a dry run.
 const READ_AT_ONCE: u32 = 1_000;
 
 #[derive(Debug, Args)]
@@ -82,6 +82,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let store = open_store(config).await?;
     let meter = UsageMeter::new(store.clone(), clock.clone());
     let only = SingleAccount::of(&*store, &world, &args).await?;
+
     let authors = authors(config, &world, &meter, &clock)?;
     let authors: CurrentAuthors = Arc::new(move || authors.clone());
     let source = topics::source(
@@ -90,6 +91,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         authors.clone(),
     );
     let producer = Arc::new(scripted.with_authors(authors).with_runaway(only.runaway));
+
     let seed = wiring::seed_of(&config.settings, &world);
     let new = NewCompanionRun {
         percent: args.percent,
@@ -97,6 +99,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         only: only.owner,
         ..NewCompanionRun::of(&world, seed, clock.now())
     };
+
     let begun = Instant::now();
     if args.dry_run {
         let run = dry_run(&*store, &producer, source.as_deref(), new).await?;
@@ -104,6 +107,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         store.close().await;
         return Ok(ExitStatus::Success);
     }
+
     let run = if args.resume {
         let latest = store.runs(&world.name, 1).await?.pop();
         latest.with_context(|| format!("world '{}' has no run to resume", world.name))?
@@ -119,6 +123,7 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
         let options = GenerationOptions::with_lease(config.settings.tuning.run_lease_seconds);
         generate(&producer, &store, &clock, run, options, &args).await?
     };
+
     print_summary(&done, begun, args.json, "written")?;
     meter.close().await;
     store.close().await;
@@ -164,11 +169,12 @@ impl SingleAccount {
                 world.name
             );
         }
+
         let find = |wanted: &String| {
-            let is_meant = |one: &&Companion| {
+            let is_match = |one: &&Companion| {
                 one.id.to_string() == *wanted || one.name.to_lowercase() == wanted.to_lowercase()
             };
-            companions.iter().find(is_meant).with_context(|| {
+            companions.iter().find(is_match).with_context(|| {
                 let names: Vec<&str> = companions.iter().map(|one| one.name.as_str()).collect();
                 let names = names.join(", ");
                 format!("{username} has no companion '{wanted}': there are {names}")
@@ -192,7 +198,7 @@ async fn generate(
 ) -> anyhow::Result<GenerationRun> {
     let workers = match args.workers {
         Some(workers) => usize::try_from(workers).unwrap_or(1),
-        None => usual_workers(&**store, &**clock).await?,
+        None => default_workers(&**store, &**clock).await?,
     };
     let options = GenerationOptions { workers, ..options };
     let (sender, receiver) = mpsc::channel(64);
@@ -201,12 +207,13 @@ async fn generate(
     Ok(done?)
 }
 
-/// Enough workers to keep the store busy; or, while a server's people read from it, few enough that they don't wait.
-async fn usual_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result<usize> {
+/// Returns enough workers to keep the store busy, or fewer while a server is running, so that its
+/// requests are not delayed.
+async fn default_workers(store: &dyn Store, clock: &dyn Clock) -> anyhow::Result<usize> {
     let roles = store.roles(ROLES_MAX).await?;
     let now = clock.now();
-    let is_served = roles.iter().any(|role| role.status(now) == RoleStatus::Up);
-    Ok(if is_served {
+    let has_running_server = roles.iter().any(|role| role.status(now) == RoleStatus::Up);
+    Ok(if has_running_server {
         GenerationOptions::default().workers
     } else {
         WORKERS_ALONE
@@ -236,13 +243,14 @@ async fn dry_run(
         planned: 0,
         tally: RunTotals::default(),
     };
+
     let pool = producer.pool_after_refresh(store, source, new.at).await?;
     let agenda = producer.agenda(&pool, new.at);
     let mut tally = RunTotals::default();
     let mut after = None;
-    let most = new.accounts_max.unwrap_or(u64::MAX);
-    while tally.accounts < most {
-        let limit = u32::try_from(most - tally.accounts).unwrap_or(u32::MAX);
+    let accounts_max = new.accounts_max.unwrap_or(u64::MAX);
+    while tally.accounts < accounts_max {
+        let limit = u32::try_from(accounts_max - tally.accounts).unwrap_or(u32::MAX);
         let households = match (new.only, after) {
             (None, _) => {
                 let limit = limit.min(READ_AT_ONCE);
@@ -256,6 +264,7 @@ async fn dry_run(
         };
         let Some(last) = households.last() else { break };
         after = Some(last.owner);
+
         let batch = parlor_ports::companions::ClaimedBatch {
             number: 0,
             households,
@@ -266,6 +275,7 @@ async fn dry_run(
                 .tally,
         );
     }
+
     Ok(GenerationRun { tally, ..run })
 }
 
@@ -290,6 +300,7 @@ fn print_summary(
         });
         return say(&summary.to_string());
     }
+
     say(&format!(
         "run {}: {} people, {} conversations and {} messages {verb}, {} companions ran away, {seconds:.1} s",
         run.id, tally.accounts, tally.conversations, tally.messages, tally.runaways
@@ -326,7 +337,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_share_is_a_number_up_to_a_hundred() {
+    fn a_percentage_is_a_number_from_0_to_100() {
         assert_eq!(percent("12.5"), Ok(12.5));
         assert_eq!(percent("5%"), Ok(5.0));
         assert!(percent("101").is_err() && percent("-1").is_err() && percent("all").is_err());

@@ -15,7 +15,7 @@ use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use serde_json::{Value, json};
 
-/// Prefixes tried before giving up; collisions are rare.
+/// How many random keys are tried before giving up. Two keys rarely have the same prefix.
 const TRIES_MAX: usize = 8;
 /// The longest lifetime of a key that expires.
 const EXPIRES_DAYS_MAX: i64 = 36_500;
@@ -67,13 +67,15 @@ pub(crate) async fn run(config: &Config, command: KeyCommand) -> anyhow::Result<
         _ => StoreAccess::Write,
     };
     let store = store_reader::open(config, access).await?;
-    let done = match command {
+
+    let result = match command {
         KeyCommand::Create(args) => create(&*store, args).await,
         KeyCommand::List { json } => list(&*store, json).await,
         KeyCommand::Revoke { prefix } => revoke(&*store, &prefix).await,
     };
+
     store.close().await;
-    done.map(|()| ExitStatus::Success)
+    result.map(|()| ExitStatus::Success)
 }
 
 async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
@@ -81,21 +83,24 @@ async fn create(store: &dyn Store, args: KeyCreateArgs) -> anyhow::Result<()> {
     if name.chars().count() > KEY_NAME_CHARS_MAX || name.chars().any(char::is_control) {
         bail!("--name takes a name of at most {KEY_NAME_CHARS_MAX} characters, in one line");
     }
-    let mut opened = Vec::with_capacity(args.worlds.len());
+
+    let mut world_names = Vec::with_capacity(args.worlds.len());
     for world in &args.worlds {
-        opened.push(known_world::find(store, world).await?.name);
+        world_names.push(known_world::find(store, world).await?.name);
     }
+
     let now = SystemClock.now();
     let mut record = KeyRecord {
         prefix: String::new(),
         name,
-        worlds: opened,
+        worlds: world_names,
         signs_in: args.people,
         created_at: now,
         expires_at: args.expires.map(|after| now + after),
         revoked_at: None,
         last_used_at: None,
     };
+
     for _ in 0..TRIES_MAX {
         let key = random_key()?;
         key.prefix().clone_into(&mut record.prefix);
@@ -158,6 +163,7 @@ fn line(record: &KeyRecord, now: DateTime<Utc>, terminal: Terminal) -> String {
         || "never used".to_owned(),
         |at| format!("used {}", minute(at)),
     );
+
     let facts = format!(
         "{worlds}  {state}  made {}  {used}",
         minute(record.created_at)
@@ -213,7 +219,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_life_is_a_number_and_a_unit() {
+    fn a_lifetime_is_a_number_and_a_unit() {
         assert_eq!(lifetime("30d"), Ok(TimeDelta::days(30)));
         assert_eq!(lifetime("2w"), Ok(TimeDelta::days(14)));
         assert_eq!(lifetime("90s"), Ok(TimeDelta::seconds(90)));
@@ -233,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn no_two_keys_are_the_same_and_a_list_has_no_secret() {
+    fn keys_are_random_and_listed_without_their_secret() {
         let one = random_key().unwrap();
         let other = random_key().unwrap();
         assert_ne!(one.reveal(), other.reveal());

@@ -18,7 +18,7 @@ use uuid::Uuid;
 /// The name under which this command's searches are logged.
 const SEARCHER: &str = "parlor knows";
 const SEARCHES_MAX: u32 = 1_000;
-/// Characters of a line that the tree shows.
+/// The maximum number of characters of a line that the tree shows.
 const SHOWN_CHARS_MAX: usize = 200;
 const TIME: &str = "%Y-%m-%d %H:%M:%S";
 
@@ -57,6 +57,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
         out.flush()?;
         return Ok(ExitStatus::Success);
     }
+
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to search: see --store");
     }
@@ -65,6 +66,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
         &args.world.context("name a world with --world NAME")?,
     )
     .await?;
+
     let text = args.text.join(" ");
     let request = KnowledgeRequest {
         text: &text,
@@ -76,6 +78,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     let knowledge = Knowledge::find(&*store, request)
         .await
         .map_err(|problem| anyhow!("{}", problem.detail()))?;
+
     match args.format {
         KnowsFormat::Json => writeln!(out, "{}", serde_json::to_string(&knowledge)?)?,
         KnowsFormat::Text if knowledge.lines.is_empty() => writeln!(
@@ -86,6 +89,7 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
         KnowsFormat::Text => show(&knowledge, &mut out)?,
     }
     out.flush()?;
+
     if !knowledge.complete {
         eprintln!(
             "not all matching lines were read, so some may have known it earlier: add more words, or ask again"
@@ -121,6 +125,7 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
         let name = plain(&witness.name);
         writeln!(out, "  {at}  {name}: {}", plain(&from))?;
     }
+
     writeln!(out, "\nHow it got around:")?;
     let mut passed_on: HashMap<Option<Uuid>, Vec<&WitnessedLineShape>> = HashMap::new();
     for line in knowledge.lines.iter().rev() {
@@ -129,14 +134,15 @@ fn show(knowledge: &Knowledge, out: &mut impl Write) -> anyhow::Result<()> {
             .filter(|id| knowledge.lines.iter().any(|line| line.id == *id));
         passed_on.entry(cause).or_default().push(line);
     }
-    let mut after = |cause, depth: usize| {
+
+    let mut children = |cause, depth: usize| {
         let lines = passed_on.remove(&cause).unwrap_or_default();
         lines.into_iter().map(move |line| (line, depth))
     };
-    let mut waiting: Vec<_> = after(None, 0).collect();
-    while let Some((line, depth)) = waiting.pop() {
+    let mut stack: Vec<_> = children(None, 0).collect();
+    while let Some((line, depth)) = stack.pop() {
         print_line(line, depth, out)?;
-        waiting.extend(after(Some(line.id), depth + 1));
+        stack.extend(children(Some(line.id), depth + 1));
     }
     Ok(())
 }

@@ -40,6 +40,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
         report("pending")?;
         return Ok(ExitStatus::success_if(pending.is_empty()));
     }
+
     store.migrate().await?;
     report("applied")?;
 
@@ -57,6 +58,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
             say(&format!("declared: the inboxes of {}", world.name))?;
         }
     }
+
     bus.close().await;
     store.close().await;
     Ok(ExitStatus::Success)

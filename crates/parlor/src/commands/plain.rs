@@ -1,4 +1,4 @@
-//! `schema`, `openapi`, `new`, `completions`: need no settings and no server.
+//! The commands that need no settings and no server: `schema`, `openapi`, `new` and `completions`.
 
 use crate::args::SchemaKind;
 use anyhow::Context;
@@ -31,10 +31,11 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
     let slug = match Slug::new(name) {
         Ok(slug) => slug,
         Err(error) => {
-            let spelt = Slug::of_name(name).and_then(|_| Slug::candidates(name).next());
-            spelt.ok_or(error)?
+            let derived = Slug::of_name(name).and_then(|_| Slug::candidates(name).next());
+            derived.ok_or(error)?
         }
     };
+
     let template = if for_chat {
         "new-chat.toml.template"
     } else {
@@ -52,9 +53,11 @@ pub(crate) fn new(name: &str, for_chat: bool, force: bool) -> anyhow::Result<Exi
     let text = template
         .replace("{{name}}", slug.as_str())
         .replace("{{title}}", &title);
+
     let path = PathBuf::from(format!("{slug}.toml"));
     create(&path, force)?.write_all(text.as_bytes())?;
     let file = path.display();
+
     let next = if for_chat {
         format!("  run it:     parlor up {file}, and open the address that it prints")
     } else {

@@ -1,4 +1,4 @@
-//! `parlor play`: a short piece of a world on the terminal, or hours of it, without a server.
+//! `parlor play`: plays a conversation, or hours of a world, on the terminal without a server.
 
 pub(super) mod fresh;
 mod time_lapse;
@@ -23,7 +23,7 @@ use parlor_workers::play::{play, play_travel};
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// The moves of a played run of travel.
+/// The number of moves that are played in a world with travel.
 const PLAYED_MOVES: u32 = 12;
 
 /// Plays a conversation until it ends or the output is closed. Unless the arguments ask for a conversation, a world
@@ -33,12 +33,15 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     if let Some(hours) = args.lapse.hours {
         return time_lapse::run(config, &args, hours).await;
     }
+
     let files = worlds::load_with_files(&args.world)?;
     let seed = wiring::seed_of(&config.settings, &files.world);
     let pace = wiring::pace_of(&config.settings, &files.world);
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
-    let wishes = [&args.from, &args.to, &args.topic, &args.message];
-    let asks_for_talk = args.record.is_some() || wishes.iter().any(|wish| wish.is_some());
+
+    let conversation_args = [&args.from, &args.to, &args.topic, &args.message];
+    let wants_conversation =
+        args.record.is_some() || conversation_args.iter().any(|arg| arg.is_some());
     // A recording holds the world's file, in which there are no bots.
     let needs_bots = files.world.public_cast().count() < 2 && args.record.is_none();
     let world = if needs_bots {
@@ -53,6 +56,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         topic: args.topic,
         message: args.message,
     };
+
     let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
     let end = EarlyEnd::new(args.calls);
     let models = models::for_play(config, store.clone(), &end)?;
@@ -62,6 +66,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         anyhow::Ok(said.avoid_in(runtime))
     };
     let mut runtime = new_runtime()?;
+
     let mut recorder = None;
     if let Some(path) = &args.record {
         if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
@@ -75,6 +80,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         runtime = listened;
         recorder = Some(begun);
     }
+
     let runner = StepRunner::new(vec![runtime], store, clock.clone(), false);
     if args.format == TranscriptFormat::Text {
         eprintln!("{} · seed {seed}", world.title);
@@ -85,12 +91,13 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         }
         end.printed(show(&change.what, args.format));
     };
+
     let name = &world.name;
     end.run(async {
-        if world.travels() && !asks_for_talk {
+        if world.travels() && !wants_conversation {
             return Ok(play_travel(&runner, &clock, name, PLAYED_MOVES, key, print).await?);
         }
-        if needs_bots && !asks_for_talk {
+        if needs_bots && !wants_conversation {
             time_lapse::first_posts(name, key, &new_runtime, &mut print).await?;
         }
         Ok(play(&runner, &clock, name, opening, key, print).await?)
@@ -126,7 +133,7 @@ fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Cha
     Ok(Some(found.clone()))
 }
 
-/// A new store, and its clock at the moment at which every play begins.
+/// Creates a store, and a clock that is set to the fixed moment at which every play begins.
 pub(super) async fn simulated_store(
     options: SqliteOptions,
 ) -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {

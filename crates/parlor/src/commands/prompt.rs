@@ -40,6 +40,7 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     let store = read_store(config).await?;
     let conversation = crate::short_id::conversation(&*store, &args.conversation).await?;
     let world = world_of(&conversation, args.world.as_deref())?;
+
     let speaker = args.speaker.as_deref().map(|name| in_cast(&world, name));
     let speaker = speaker.transpose()?;
     let seed = wiring::seed_of(&config.settings, &world);
@@ -52,6 +53,7 @@ pub(crate) async fn run(config: &Config, args: PromptArgs) -> anyhow::Result<Exi
     };
     let preview = rehearse(&engine, &*store, wanted).await?;
     store.close().await;
+
     let built = build(&preview.prompt, &PromptLimits::from(&world.llm));
     let model = model_of(config, &world, &preview.prompt.speaker)?;
     let print = if args.json { print_json } else { print_text };
@@ -103,6 +105,7 @@ fn print_json(
         .zip(&built.report.turn_tokens)
         .map(|(turn, tokens)| json!({ "role": turn.role, "text": turn.text, "tokens": tokens }))
         .collect();
+
     say(&serde_json::to_string_pretty(&json!({
         "conversation": conversation.id,
         "world": conversation.world,
@@ -151,6 +154,7 @@ fn print_text(
         preview.order, prompt.speaker.name
     );
     say(&terminal.bold(&format!("{} · {line}", conversation.id)))?;
+
     say(&format!(
         "  model     {}",
         model.map_or_else(|| scripted(prompt), str::to_owned)
@@ -164,6 +168,7 @@ fn print_text(
         built.request.tokens_out_max
     ))?;
     say(&format!("  left out  {}", left_out(&built.report)))?;
+
     say(&terminal.dim("\n── system"))?;
     say(built.request.system.trim_end())?;
     for PromptTurn { role, text, .. } in &built.request.turns {

@@ -19,7 +19,7 @@ use parlor_workers::{Dialects, StepRunner, WorldRuntime};
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Where a replay happens, and what may end it early.
+/// The settings, the world and the simulated store of a replay.
 struct ReplayContext<'a> {
     config: &'a Config,
     args: &'a ReplayArgs,
@@ -41,6 +41,7 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
             args.file.display()
         );
     }
+
     let (store, clock) = simulated_store(SqliteOptions::memory()).await?;
     let context = ReplayContext {
         config,
@@ -65,6 +66,7 @@ impl ReplayContext<'_> {
             until: last.map(|text| player.find(text)).transpose()?,
             lenient: args.lenient,
         };
+
         let mut printer = Printer {
             format: args.format,
             last: args.until.as_ref().and(playback.until),
@@ -74,6 +76,7 @@ impl ReplayContext<'_> {
         if args.resume {
             return self.resume(&mut player, &mut printer).await;
         }
+
         let runner = self.replaying(player.dialects(self.dialect_names()))?;
         let said = FirstLines::default();
         let print = |change: &Change| {
@@ -81,6 +84,7 @@ impl ReplayContext<'_> {
             printer.print(change);
         };
         player.replay(&runner, clock, &playback, print).await?;
+
         if args.fork.is_some() {
             let seed = self.config.settings.seed;
             let runner = self.speaking(seed.unwrap_or(self.recording.header.seed), &said, None)?;
@@ -101,14 +105,16 @@ impl ReplayContext<'_> {
         let header = &self.recording.header;
         let clock = &*self.clock;
         let context = || unwritable(file);
-        let anew = file.with_added_extension("resumed");
-        private::create(&anew).with_context(context)?;
+
+        let new_file = file.with_added_extension("resumed");
+        private::create(&new_file).with_context(context)?;
         let listener = PromptNotes::default();
-        let mut recorder = Recorder::open(&anew, header, listener.clone())?;
-        let mut keep = |change: &Change| {
+        let mut recorder = Recorder::open(&new_file, header, listener.clone())?;
+        let mut record_and_print = |change: &Change| {
             recorder.write(std::slice::from_ref(change), &self.world.name);
             printer.print(change);
         };
+
         let runner = self.replaying(listener.listen_to(player.dialects(self.dialect_names())))?;
         let playback = Playback {
             until: None,
@@ -117,12 +123,13 @@ impl ReplayContext<'_> {
         let said = FirstLines::default();
         let note = |change: &Change| {
             said.note(change);
-            keep(change);
+            record_and_print(change);
         };
         player.replay(&runner, clock, &playback, note).await?;
-        std::fs::rename(&anew, file).with_context(context)?;
+        std::fs::rename(&new_file, file).with_context(context)?;
+
         let runner = self.speaking(header.seed, &said, Some(&listener))?;
-        Ok(player.go_on(&runner, clock, keep).await?)
+        Ok(player.go_on(&runner, clock, record_and_print).await?)
     }
 
     fn dialect_names(&self) -> impl Iterator<Item = String> {

@@ -62,18 +62,19 @@ pub(crate) async fn run(config: &Config, args: RetentionArgs) -> anyhow::Result<
     let store = store_reader::open(config, access).await?;
     let now = SystemClock.now();
 
-    let done = async {
+    let result = async {
         if confirms {
             confirm(&*store, &args, now).await?;
         }
         show(&*store, now).await
     };
-    let done = done.await;
+    let result = result.await;
     store.close().await;
-    done.map(|()| ExitStatus::Success)
+    result.map(|()| ExitStatus::Success)
 }
 
-/// What the servers of this store keep, and the reasons why deletion waits.
+/// Describes the retention that this store's servers apply, and the reasons why deletion is
+/// delayed.
 pub(super) async fn status(
     store: &dyn Store,
     now: DateTime<Utc>,

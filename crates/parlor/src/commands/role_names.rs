@@ -1,5 +1,6 @@
-//! What the word after `parlor run` stands for. Deployments name their services after a role, or after the place, the
-//! character or the bots' dialect that a service is for, and each of those names starts the same thing here.
+//! Resolves the word after `parlor run`. Deployments name a service after its role, or after the
+//! place, character or dialect of bots that it serves. Each of those names starts the same thing
+//! here.
 
 use crate::args::RunArgs;
 use anyhow::bail;
@@ -9,23 +10,27 @@ use parlor_model::spelling::suggest;
 use parlor_server::process::one_role::RoleName;
 use parlor_server::worlds;
 
-/// The role that `args` ask for. If they name it after a member of a world, that member is added to them.
+/// Returns the requested role. If the name is that of a place, a character or a dialect, it is
+/// added to `args`.
 ///
 /// # Errors
-/// The name is neither a role's nor known in any of the worlds, or a world can't be read.
+/// Fails if the name is not a role and is unknown in all the worlds, or if a world can't be read.
 pub(crate) fn resolve(args: &mut RunArgs) -> anyhow::Result<RoleName> {
     let name = args.role.clone();
     let role = RoleName::from_str(&name, false).ok();
     if let Some(role) = role.filter(|role| *role != RoleName::Characters) {
         return Ok(role);
     }
+
     let worlds = worlds::load_all(&args.worlds)?;
     let any = |has: &dyn Fn(&World) -> bool| worlds.iter().any(|world| has(world));
     if let Some(role) = role {
-        // Where nobody chats there is no gallery to serve, and `characters` are those who talk.
+        // In worlds without chat the role `characters` has nothing to serve, so the word means the
+        // cast.
         let is_cast = name == "characters" && !any(&World::has_chat);
         return Ok(if is_cast { RoleName::Character } else { role });
     }
+
     if any(&|world| world.find_place(&name).is_some()) {
         args.names.push(name);
         Ok(RoleName::Place)
@@ -83,8 +88,8 @@ mod tests {
         }
     }
 
-    /// The services of a Compose file, or the objects of a Kubernetes file, that lead up to a `parlor run`: each name
-    /// with the words after `run`.
+    /// Finds the services of a Compose file, or the objects of a Kubernetes file, that use
+    /// `parlor run`. Returns each name with the words after `run`.
     fn services(text: &str) -> Vec<(&str, Vec<&str>)> {
         let mut found = Vec::new();
         let mut names = Vec::new();
@@ -115,9 +120,11 @@ mod tests {
         let files = ["compose.yaml", "deploy/compose", "deploy/kubernetes"].map(|at| root.join(at));
         let mut tried = Vec::new();
         let mut seen = std::collections::HashSet::new();
+
         for file in files.into_iter().flat_map(files_under) {
             let text = std::fs::read_to_string(&file).unwrap();
-            // Kubernetes' files get their world from their folder; the common ones serve any.
+            // A Kubernetes file is for the world that its folder is named after; shared files work
+            // with any world.
             let folder = file.parent().unwrap().file_name().unwrap_or_default();
             let folder = folder.to_str().filter(|name| worlds::load(name).is_ok());
             let usual = format!("--world={}", folder.unwrap_or("friends"));
@@ -134,6 +141,7 @@ mod tests {
                 tried.push(name.to_owned());
             }
         }
+
         for name in ["master", "ross", "markov", "ai-character-service"] {
             assert!(tried.iter().any(|tried| tried == name), "{tried:?}");
         }

@@ -1,4 +1,4 @@
-//! `parlor run`: one role as a process of its own; and how each role is put together.
+//! `parlor run`: runs one role as a separate process.
 
 use super::role_names;
 use crate::args::RunArgs;
@@ -27,13 +27,15 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     let role = role_names::resolve(&mut args)?;
     let name = role.name();
     traces::install(&format!("parlor-{name}"), &config.settings.bus)?;
+
     let mut listen = config.settings.listen;
     if !config.is_set("listen") {
         // Many roles run on one machine, so each has its own default port.
         listen.set_port(split::usual_port(&name));
     }
     let mut listener = wiring::bind(listen).await?;
-    let purpose = ProcessKind {
+
+    let kind = ProcessKind {
         worlds: &args.worlds,
         apart: true,
         tries_usual_broker: role == RoleName::Bot,
@@ -41,7 +43,8 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         no_migrate: args.no_migrate,
         ..ProcessKind::default()
     };
-    let parts = wiring::assemble(config, purpose).await?;
+    let parts = wiring::assemble(config, kind).await?;
+
     if role == RoleName::Place
         && !config.is_set("listen")
         && let Some(place) = only_place(&parts.worlds, &args.names)
@@ -49,24 +52,27 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     {
         listener = own;
     }
+
     let lifecycle = Lifecycle::new()?;
     say(&format!(
         "{name} ready on http://{}",
         listener.local_addr()?
     ))?;
-    // A supervisor has a banner of its own.
+    // A supervisor prints this notice in its own banner.
     if !args.until_stdin_closes
         && let Some(notice) = parts.settings.chain_notice()
     {
         say(&notice)?;
     }
+
     if args.until_stdin_closes {
         // The supervisor shows the activity of all its roles.
         end_with_stdin(&lifecycle);
     } else if !args.quiet && config.settings.log_format == LogFormat::Text {
-        let settled = parts.runner.activity.show();
-        lifecycle.helper(show(settled, lifecycle.shutdown.clone()));
+        let happenings = parts.runner.activity.show();
+        lifecycle.helper(show(happenings, lifecycle.shutdown.clone()));
     }
+
     let mut server = Server { parts, lifecycle };
     let options = RoleOptions {
         names: args.names,
@@ -90,17 +96,17 @@ fn only_place<'w>(worlds: &'w [Arc<World>], names: &[String]) -> Option<&'w Arc<
     }
 }
 
-/// Prints what this process settles, as `parlor up` does, until the output is closed.
-async fn show(mut settled: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
+/// Prints the results of this process's steps, as `parlor up` does, until the output is closed.
+async fn show(mut happenings: mpsc::Receiver<Happening>, shutdown: CancellationToken) {
     let terminal = Terminal::stdout();
-    while let Some(Some(what)) = shutdown.run_until_cancelled(settled.recv()).await {
+    while let Some(Some(what)) = shutdown.run_until_cancelled(happenings.recv()).await {
         if terminal.print(&what).is_err() {
             return;
         }
     }
 }
 
-/// A role must not outlive the supervisor that holds the other end of its standard input.
+/// Shuts down when standard input is closed, so that a role does not outlive its supervisor.
 fn end_with_stdin(lifecycle: &Lifecycle) {
     let shutdown = lifecycle.shutdown.clone();
     tokio::spawn(async move {

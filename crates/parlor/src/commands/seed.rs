@@ -1,4 +1,4 @@
-//! `parlor seed`: makes people with companions, for trials. Nobody can sign in as one of them.
+//! `parlor seed`: creates people with companions, for testing. Nobody can sign in as one of them.
 
 use super::{named_account, open_store};
 use clap::Args;
@@ -12,7 +12,7 @@ use parlor_server::ids::random_id;
 use parlor_server::worlds;
 use uuid::Uuid;
 
-/// People that are written at a time.
+/// The number of people written per batch.
 const WRITTEN_AT_ONCE: u64 = 1_000;
 const SEED_DEFAULT: u64 = 7;
 
@@ -43,6 +43,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
     let count = usize::try_from(args.companions)?;
     let companions_of = |id| newcomers::drawn(&world, rules, count, Dice::new(seed, id));
+
     let store = open_store(config).await?;
     if let Some(username) = &args.account {
         let account = named_account(&*store, username).await?;
@@ -55,6 +56,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
             let key = format!("seed {}", random_id());
             store.pay(account.id, args.coins.into(), &key, now).await?;
         }
+
         store.close().await;
         say(&format!(
             "{} has {} companions in world '{}'",
@@ -64,20 +66,22 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         ))?;
         return Ok(ExitStatus::Success);
     }
+
     let person = |number: u64| {
         let name = format!("parlor seed {seed} {number}");
         let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
         (AccountId(id), companions_of(id))
     };
-    let mut made = 0;
-    while made < args.users {
-        let next = args.users.min(made + WRITTEN_AT_ONCE);
-        let new: Vec<_> = (made..next).map(person).collect();
+    let mut created = 0;
+    while created < args.users {
+        let next = args.users.min(created + WRITTEN_AT_ONCE);
+        let new: Vec<_> = (created..next).map(person).collect();
         store
             .seed_households(&world.name, &new, SystemClock.now())
             .await?;
-        made = next;
+        created = next;
     }
+
     store.close().await;
     say(&format!(
         "{} people with {} companions each are in world '{}'",

@@ -1,4 +1,4 @@
-//! `parlor service`: what systemd or launchd needs to start a server with the machine.
+//! `parlor service`: prints the file with which systemd or launchd starts a server at boot.
 
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
@@ -48,6 +48,7 @@ pub(crate) fn run(
 ) -> anyhow::Result<ExitStatus> {
     worlds::load_all(&args.worlds)?;
     let start = start_of(config, flags, args)?;
+
     let (text, next) = match args.manager {
         ServiceManager::Systemd => (
             systemd(&start),
@@ -59,13 +60,15 @@ pub(crate) fn run(
              /Library/LaunchDaemons/parlor.plist (this has not been tried on a Mac)",
         ),
     };
+
     say(&text)?;
     eprintln!("note: {next}");
-    let is_lost = |(key, _, origin): &(String, String, String)| {
+
+    let is_not_copied = |(key, _, origin): &(String, String, String)| {
         (origin == "flag" || origin.ends_with("the environment"))
             && !COPIED_SETTINGS.contains(&key.as_str())
     };
-    for (key, _, _) in config.origins()?.into_iter().filter(is_lost) {
+    for (key, _, _) in config.origins()?.into_iter().filter(is_not_copied) {
         eprintln!(
             "note: the service will not have '{key}' as it is now: write it into parlor.toml or .env here"
         );
@@ -83,6 +86,7 @@ fn start_of(
         let path = absolute(path)?;
         anyhow::Ok(path.to_str().context("a path is not UTF-8")?.to_owned())
     };
+
     let mut command = vec![
         text(&std::env::current_exe()?)?,
         "up".into(),
@@ -90,16 +94,18 @@ fn start_of(
     ];
     command.extend(args.keep_going.then(|| "--keep-going".to_owned()));
     command.extend(args.worlds.iter().cloned());
+
     let mut variables = vec![("data_dir", text(&settings.data_dir)?)];
     variables.extend(flags.listen.map(|listen| ("listen", listen.to_string())));
     if let Some(file) = &flags.config {
         variables.push(("config", text(file)?));
     }
-    let usual = DEFAULTS
+    let defaults = DEFAULTS
         .map(|(key, value)| (key, value.to_owned()))
         .into_iter();
-    let usual = usual.chain([("log_file", text(&settings.data_dir.join("parlor.log"))?)]);
-    variables.extend(usual.filter(|(key, _)| !config.is_set(key)));
+    let defaults = defaults.chain([("log_file", text(&settings.data_dir.join("parlor.log"))?)]);
+    variables.extend(defaults.filter(|(key, _)| !config.is_set(key)));
+
     let directory = text(Path::new("."))?;
     let values = variables.iter().map(|(_, value)| value);
     let mut words = command.iter().chain(values).chain(Some(&directory));
@@ -108,6 +114,7 @@ fn start_of(
             "a path has a line break or another control character in it, which a service can't have"
         );
     }
+
     let variable = |(key, value): (&str, String)| (format!("PARLOR_{}", key.to_uppercase()), value);
     Ok(ServiceStart {
         user: std::env::var("USER")
@@ -131,6 +138,7 @@ fn systemd(start: &ServiceStart) -> String {
     let variable = |(name, value): &(String, String)| {
         format!("Environment={}\n", quoted(&format!("{name}={value}")))
     };
+
     format!(
         "[Unit]
 Description=Parlor, a server for worlds of AI characters
@@ -161,6 +169,7 @@ fn launchd(start: &ServiceStart) -> String {
     let variable = |(name, value): &(String, String)| {
         format!("    <key>{name}</key><string>{}</string>\n", escape(value))
     };
+
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">

@@ -1,5 +1,5 @@
-//! Opens the store for a command that only reads it. Such a command never upgrades the store, because an earlier
-//! version of Parlor could not open it afterwards.
+//! Opens the store for a command. A command that only reads never upgrades the store, because an
+//! earlier version of Parlor could not open it afterwards.
 
 use anyhow::{Context, bail};
 use parlor_model::{SystemClock, private};
@@ -11,7 +11,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use tempfile::TempDir;
 
-/// How the name of the first migration begins, in both kinds of store.
+/// The prefix of the first migration's name, in both kinds of store.
 const FIRST_MIGRATION: &str = "0001_";
 
 /// An open store, which may be a temporary copy of the real one.

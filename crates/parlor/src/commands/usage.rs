@@ -1,5 +1,5 @@
-//! `parlor usage`: what language models were asked for, and what is left of the budgets. Reads the
-//! store, so it works with and without a running server.
+//! `parlor usage`: shows how much language models were used, and what is left of the budgets. Reads
+//! the store, so it works with and without a running server.
 
 use super::read_store;
 use crate::known_world;
@@ -17,7 +17,7 @@ use parlor_server::config::Config;
 use parlor_server::worlds;
 use std::collections::BTreeMap;
 
-const HEADS: [&str; 17] = [
+const HEADINGS: [&str; 17] = [
     "day",
     "world",
     "model",
@@ -36,7 +36,7 @@ const HEADS: [&str; 17] = [
     "p99",
     "cost",
 ];
-const PEOPLE_HEADS: [&str; 10] = [
+const PEOPLE_HEADINGS: [&str; 10] = [
     "day",
     "person",
     "model",
@@ -49,7 +49,7 @@ const PEOPLE_HEADS: [&str; 10] = [
     "cost",
 ];
 /// Columns that are left out if they hold only zeros.
-const PARTS: [&str; 5] = [
+const OPTIONAL_COLUMNS: [&str; 5] = [
     "discarded",
     "over budget",
     "cached",
@@ -78,8 +78,9 @@ pub(crate) struct UsageArgs {
 /// Prints the usage of the last `days`.
 pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<ExitStatus> {
     if args.people {
-        return of_people(config, &args).await;
+        return print_per_person(config, &args).await;
     }
+
     let store = read_store(config).await?;
     let only = match &args.world {
         Some(name) => {
@@ -93,6 +94,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
         Some(only) => vec![only.clone()],
         None => bundled(),
     };
+
     let wanted = UsageFilter {
         world: only.as_ref().map(|(name, _)| name),
         days: args.days,
@@ -100,6 +102,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
     };
     let report = usage::report(&*store, &limits, wanted).await?;
     store.close().await;
+
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
@@ -111,19 +114,20 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
 }
 
 /// Prints what each person has spent in the last `days`.
-async fn of_people(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStatus> {
+async fn print_per_person(config: &Config, args: &UsageArgs) -> anyhow::Result<ExitStatus> {
     let limits = config.settings.spending_rules()?.limits;
     let store = read_store(config).await?;
     let from = usage::first_day(SystemClock.now().date_naive(), args.days);
     let report = person_usage::report(&*store, None, from, limits).await?;
     store.close().await;
+
     let rows: Vec<_> = report.items.iter().map(person_cells).collect();
     let text = if args.json {
         serde_json::to_string_pretty(&report)?
     } else if rows.is_empty() {
         "no language model was asked for anybody".to_owned()
     } else {
-        table(&PEOPLE_HEADS, &rows, Terminal::stdout()).join("\n")
+        table(&PEOPLE_HEADINGS, &rows, Terminal::stdout()).join("\n")
     };
     say(&text).map(|()| ExitStatus::Success)
 }
@@ -167,9 +171,10 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         // Without prices there is no column for money.
         let has_cost = report.items.iter().any(|item| item.cost > 0.0);
         let rows: Vec<_> = report.items.iter().map(cells).collect();
-        let heads = &HEADS[..HEADS.len() - usize::from(!has_cost)];
-        table(heads, &rows, terminal)
+        let headings = &HEADINGS[..HEADINGS.len() - usize::from(!has_cost)];
+        table(headings, &rows, terminal)
     };
+
     for item in report.items.iter().filter(|item| item.failed > 0) {
         let kinds: Vec<_> = item
             .failures
@@ -181,6 +186,7 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
     }
     lines.extend(report.latest_failures.iter().flat_map(failure_lines));
     lines.extend(crisis_help_lines(&report.crisis_help));
+
     let limited = |b: &&Budget| {
         let has_limit = b.calls.max.is_some() || b.tokens.max.is_some();
         has_limit && b.calls.spent + b.tokens.spent > 0
@@ -226,15 +232,18 @@ fn share(share: &Share) -> String {
     }
 }
 
-fn table(heads: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String> {
-    let is_shown = |i: &usize| !PARTS.contains(&heads[*i]) || rows.iter().any(|row| row[*i] != "0");
-    let widths: Vec<(usize, usize)> = (0..heads.len())
+fn table(headings: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String> {
+    let is_shown = |i: &usize| {
+        !OPTIONAL_COLUMNS.contains(&headings[*i]) || rows.iter().any(|row| row[*i] != "0")
+    };
+    let widths: Vec<(usize, usize)> = (0..headings.len())
         .filter(is_shown)
         .map(|i| {
             let cells = rows.iter().map(|row| row[i].chars().count());
-            (i, cells.fold(heads[i].len(), usize::max))
+            (i, cells.fold(headings[i].len(), usize::max))
         })
         .collect();
+
     let line = |cells: &[String]| {
         let mut line = String::new();
         for &(i, width) in &widths {
@@ -247,8 +256,9 @@ fn table(heads: &[&str], rows: &[Vec<String>], terminal: Terminal) -> Vec<String
         }
         line.trim_end().to_owned()
     };
-    let heads: Vec<_> = heads.iter().map(|head| (*head).to_owned()).collect();
-    let mut lines = vec![terminal.bold(&line(&heads))];
+
+    let headings: Vec<_> = headings.iter().map(|head| (*head).to_owned()).collect();
+    let mut lines = vec![terminal.bold(&line(&headings))];
     lines.extend(rows.iter().map(|row| line(row)));
     lines
 }
@@ -352,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn thousands_are_set_apart() {
+    fn thousands_are_separated_by_commas() {
         let shown = [0, 999, 1_000, 1_234_567].map(grouped);
         assert_eq!(shown, ["0", "999", "1,000", "1,234,567"]);
     }

@@ -17,7 +17,7 @@ use serde::Deserialize;
 use std::time::{Duration, Instant};
 
 /// Pause before reconnecting.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RECONNECT_AFTER: Duration = Duration::from_secs(1);
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct WatchArgs {
@@ -50,10 +50,11 @@ struct WatchTarget {
 pub(crate) async fn run(args: WatchArgs, url: &str, wait: Duration) -> anyhow::Result<ExitStatus> {
     let conversation = match args.conversation {
         Some(text) if text.parse::<ConversationId>().is_err() => {
-            Some(whole_id(url, &text).await?.to_string())
+            Some(full_id(url, &text).await?.to_string())
         }
         whole => whole,
     };
+
     let query = [("world", args.world), ("conversation", conversation)];
     let mut watch = WatchTarget {
         url: format!("{}/api/events", url.trim_end_matches('/')),
@@ -76,18 +77,19 @@ pub(crate) async fn run(args: WatchArgs, url: &str, wait: Duration) -> anyhow::R
 }
 
 /// Finds the full id with this prefix among the server's latest conversations.
-async fn whole_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
+async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
     #[derive(serde::Deserialize)]
     struct Latest {
         items: Vec<Conversation>,
     }
+
     let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
     let answer = reqwest::get(&latest)
         .await
         .with_context(|| no_server(url))?;
     let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
-    found.retain(|one| short_id::could_be(text) && short_id::begins(one.id, text));
-    Ok(short_id::only(text, found)?.id)
+    found.retain(|one| short_id::could_be_id(text) && short_id::has_prefix(one.id, text));
+    Ok(short_id::single_match(text, found)?.id)
 }
 
 fn no_server(url: &str) -> String {
@@ -107,7 +109,7 @@ impl WatchTarget {
                 Err(_) if began.elapsed() < wait => {}
                 Err(error) => return Err(error),
             }
-            tokio::time::sleep(AGAIN_AFTER).await;
+            tokio::time::sleep(RECONNECT_AFTER).await;
         }
     }
 
@@ -116,6 +118,7 @@ impl WatchTarget {
         if self.left == Some(0) {
             return Ok(true);
         }
+
         let mut request = reqwest::Client::new().get(&self.url).query(&self.query);
         if let Some(id) = &self.last_id {
             request = request.header("last-event-id", id);
@@ -129,6 +132,7 @@ impl WatchTarget {
                 body["detail"].as_str().unwrap_or("no reason given")
             );
         }
+
         *connected = true;
         let mut bytes = response.bytes_stream();
         let mut parser = SseParser::default();
@@ -150,6 +154,7 @@ impl WatchTarget {
         if event.kind == "characters.moved" {
             return self.moved(&event.data);
         }
+
         let kind = &event.kind;
         let context = || format!("the server sent a '{kind}' event that can't be read");
         let Some(what) = happening(kind, &event.data).with_context(context)? else {

@@ -53,13 +53,15 @@ pub(crate) async fn run(config: &Config, command: WebhookCommand) -> anyhow::Res
         _ => StoreAccess::Write,
     };
     let store = store_reader::open(config, access).await?;
-    let done = match command {
+
+    let result = match command {
         WebhookCommand::Add { url, world, json } => add(&*store, url, world, json).await,
         WebhookCommand::List { json } => list(&*store, json).await,
         WebhookCommand::Remove { id } => remove(&*store, id).await,
     };
+
     store.close().await;
-    done.map(|()| ExitStatus::Success)
+    result.map(|()| ExitStatus::Success)
 }
 
 async fn add(
@@ -71,6 +73,7 @@ async fn add(
     if !is_url(&url) || url.contains(char::is_control) {
         bail!("this is not a valid webhook URL: write https://host/path");
     }
+
     let world = match world {
         Some(name) => {
             let known = known_world::find(store, &name).await?;
@@ -85,6 +88,7 @@ async fn add(
         }
         None => None,
     };
+
     let mut secret = vec![0; SECRET_BYTES];
     getrandom::fill(&mut secret).context("the system provides no random bytes")?;
     let webhook = Webhook {
@@ -94,6 +98,7 @@ async fn add(
         world,
     };
     store.add_webhook(&webhook).await?;
+
     if as_json {
         let mut shown = to_json(&webhook);
         shown["secret"] = json!(secret_text(&webhook.secret));

@@ -33,7 +33,7 @@ fn json_of(output: &std::process::Output) -> Value {
 }
 
 #[test]
-fn a_card_goes_into_a_picture_and_comes_out_the_same() {
+fn a_card_round_trips_through_a_picture() {
     let dir = dir();
     fs::write(dir.path().join("marla.json"), marla().to_string()).unwrap();
     let output = parlor(
@@ -43,6 +43,7 @@ fn a_card_goes_into_a_picture_and_comes_out_the_same() {
     assert!(output.status.success(), "{}", text(&output.stderr));
     let back = parlor(dir.path(), &["card", "export", "marla.png", "--json"]);
     assert_eq!(json_of(&back), marla());
+
     // The card goes into an existing picture; with --out that picture is left unchanged.
     let before = fs::read(dir.path().join("marla.png")).unwrap();
     let args = [
@@ -61,7 +62,7 @@ fn a_card_goes_into_a_picture_and_comes_out_the_same() {
 }
 
 #[test]
-fn a_card_in_a_world_greets_whom_it_speaks_to() {
+fn a_cards_greeting_names_the_listener() {
     let dir = dir();
     fs::write(dir.path().join("marla.json"), marla().to_string()).unwrap();
     parlor(
@@ -69,6 +70,7 @@ fn a_card_in_a_world_greets_whom_it_speaks_to() {
         &["card", "export", "marla.json", "--png", "marla.png"],
     );
     fs::write(dir.path().join("coast.toml"), COAST).unwrap();
+
     let mut greetings = std::collections::BTreeSet::new();
     for seed in 0..12 {
         let seed = seed.to_string();
@@ -92,6 +94,7 @@ fn a_card_in_a_world_greets_whom_it_speaks_to() {
         greetings.into_iter().collect::<Vec<_>>(),
         ["Mind the step, Ross.", "You are late, Ross."]
     );
+
     let exported = parlor(
         dir.path(),
         &[
@@ -107,7 +110,7 @@ fn a_card_in_a_world_greets_whom_it_speaks_to() {
 }
 
 #[test]
-fn a_file_that_is_no_card_is_named_with_the_reason_and_nothing_is_written() {
+fn an_invalid_card_is_reported_with_the_reason_and_nothing_is_written() {
     let dir = dir();
     fs::write(dir.path().join("notes.txt"), "hello").unwrap();
     let output = parlor(dir.path(), &["card", "show", "notes.txt", "missing.png"]);
@@ -136,7 +139,7 @@ fn a_file_that_is_no_card_is_named_with_the_reason_and_nothing_is_written() {
 }
 
 #[test]
-fn a_card_can_not_paint_on_the_terminal() {
+fn control_characters_in_a_card_are_not_printed() {
     let dir = dir();
     let card = json!({ "name": "Bo\u{1b}[31m", "description": "\u{1b}]0;x\u{7}\nline" });
     fs::write(dir.path().join("bo.json"), card.to_string()).unwrap();
@@ -148,7 +151,7 @@ fn a_card_can_not_paint_on_the_terminal() {
 }
 
 #[test]
-fn what_is_left_out_is_said_by_show_and_check_alike() {
+fn show_and_check_both_report_unused_lore() {
     let dir = dir();
     let long = "whale ".repeat(4_000);
     let book = json!({ "entries": { "0": {

@@ -45,7 +45,7 @@ fn coast(dir: &Path) {
 }
 
 #[test]
-fn a_card_comes_in_is_replaced_and_goes() {
+fn a_card_is_imported_replaced_and_removed() {
     let dir = dir();
     coast(dir.path());
     let run = |args: &[&str]| parlor(dir.path(), &[args, &["--data-dir", "data"]].concat());
@@ -63,15 +63,18 @@ fn a_card_comes_in_is_replaced_and_goes() {
             .all(|words| asked.contains(words)),
         "{asked}"
     );
+
     let replaced = stdout_of(&run(&[&import[..], &["--replace"]].concat()));
     assert!(
         replaced.contains("has been replaced in the catalogue of coast"),
         "{replaced}"
     );
+
     let second = [&import[..], &["--as", "marla-too"]].concat();
     assert!(stdout_of(&run(&second)).starts_with("Marla Quince 2 (marla-too) is in"));
     let second = ["card", "remove", "marla quince 2", "--world", "coast"];
     stdout_of(&run(&second));
+
     let listed: Value = serde_json::from_str(&stdout_of(&run(&[
         "card", "list", "--world", "coast", "--json",
     ])))
@@ -89,6 +92,7 @@ fn a_card_comes_in_is_replaced_and_goes() {
     let read: Value =
         serde_json::from_str(&card("Marla Quince", "Mind the step, {{user}}.")).unwrap();
     assert_eq!(exported, read);
+
     let remove = ["card", "remove", "marla-quince", "--world", "coast"];
     stdout_of(&run(&remove));
     let gone = run(&remove);
@@ -97,7 +101,7 @@ fn a_card_comes_in_is_replaced_and_goes() {
 }
 
 #[test]
-fn names_in_every_script_come_in_beside_each_other() {
+fn names_in_different_scripts_are_imported_without_conflicts() {
     let dir = dir();
     coast(dir.path());
     let names = ["Zoé", "Zoë", "李白 v2", "杜甫 v2", "Иван", "🦊", "ليلى"];
@@ -117,7 +121,7 @@ fn names_in_every_script_come_in_beside_each_other() {
 }
 
 #[test]
-fn a_card_with_the_name_of_somebody_of_the_cast_is_refused() {
+fn a_card_with_the_name_of_a_cast_member_is_refused() {
     let dir = dir();
     coast(dir.path());
     fs::write(dir.path().join("ross.json"), card("ROSS", "Hi.")).unwrap();
@@ -130,6 +134,7 @@ fn a_card_with_the_name_of_somebody_of_the_cast_is_refused() {
         "coast.toml",
     ];
     let output = parlor(dir.path(), &[&files[..], &["--data-dir", "data"]].concat());
+
     assert_eq!(output.status.code(), Some(1));
     let said = text(&output.stderr);
     assert!(
@@ -148,18 +153,20 @@ fn a_character_of_the_catalogue_acts_after_the_next_start() {
     coast(dir.path());
     let import = ["card", "import", "marla.json", "--world", "coast.toml"];
     {
-        // Beside a running server, which has the store open.
+        // Import while a running server has the store open.
         let _server = Server::start(dir.path(), &["coast.toml", "--data-dir", "data"]);
         stdout_of(&parlor(
             dir.path(),
             &[&import[..], &["--data-dir", "data"]].concat(),
         ));
     }
+
     let server = Server::start(dir.path(), &["coast.toml", "--data-dir", "data"]);
     let marla = server.ask("GET", "/api/worlds/coast/characters/marla-quince", "");
     assert_eq!(marla["name"], "Marla Quince");
-    let wish = r#"{"from":"marla-quince","to":"ross"}"#;
-    let started = server.ask("POST", "/api/worlds/coast/conversations", wish);
+
+    let request = r#"{"from":"marla-quince","to":"ross"}"#;
+    let started = server.ask("POST", "/api/worlds/coast/conversations", request);
     let id = started["conversationId"].as_str().unwrap();
     let began = Instant::now();
     let messages = loop {
@@ -173,12 +180,13 @@ fn a_character_of_the_catalogue_acts_after_the_next_start() {
         }
         assert!(began.elapsed() < DEADLINE, "{messages}");
     };
+
     assert_eq!(messages["items"][0]["text"], "Mind the step, Ross.");
     assert_eq!(messages["items"][2]["from"], "Marla Quince");
 }
 
 #[test]
-fn a_world_goes_into_one_file_and_comes_out_of_it_with_its_catalogue() {
+fn a_world_is_exported_and_imported_with_its_catalogue() {
     let here = dir();
     let there = dir();
     coast(here.path());

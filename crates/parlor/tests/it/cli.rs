@@ -5,8 +5,8 @@ use std::path::Path;
 use std::process::{Command, Output};
 use tempfile::TempDir;
 
-/// The binary, to be run in `dir` without any of this machine's settings. Its worlds have the seed that is printed,
-/// unless `--seed` is given.
+/// Builds a command that runs the binary in `dir` without any of this machine's settings. Its
+/// worlds use the seed that is printed, unless `--seed` is given.
 pub(crate) fn command(dir: &Path) -> Command {
     let seed = std::env::var("PARLOR_TEST_SEED").unwrap_or_else(|_| "7".to_owned());
     println!("the same dice again: PARLOR_TEST_SEED={seed}");
@@ -86,13 +86,13 @@ fn a_new_world_passes_the_check_and_plays() {
 }
 
 #[test]
-fn the_bundled_worlds_are_good() {
+fn the_default_world_passes_the_check() {
     let output = parlor(dir().path(), &["check", "friends"]);
     assert!(output.status.success(), "{}", text(&output.stderr));
 }
 
 #[test]
-fn a_bad_world_is_reported_whole_with_its_places_and_exit_code_1() {
+fn all_problems_of_a_world_are_reported_with_positions_and_exit_code_1() {
     let dir = dir();
     let world = r#"[world]
 name = "tea"
@@ -115,6 +115,7 @@ name = "Ann"
 name = "Bo"
 "#;
     fs::write(dir.path().join("tea.toml"), world).unwrap();
+
     let output = parlor(dir.path(), &["check", "tea.toml"]);
     assert_eq!(output.status.code(), Some(1));
     let report = text(&output.stderr);
@@ -130,6 +131,7 @@ name = "Bo"
     ] {
         assert!(report.contains(part), "no '{part}' in:\n{report}");
     }
+
     let json = parlor(dir.path(), &["check", "tea.toml", "--json"]);
     let problems: serde_json::Value = serde_json::from_slice(&json.stdout).unwrap();
     assert_eq!(problems.as_array().unwrap().len(), 5, "{problems:#}");
@@ -175,6 +177,7 @@ fn settings_say_where_they_come_from_and_flags_win() {
         "log = \"info\"\n[limits]\nmessage_bytes = 500\n",
     )
     .unwrap();
+
     let output = Command::new(env!("CARGO_BIN_EXE_parlor"))
         .args(["config", "--json", "--seed", "3"])
         .current_dir(dir.path())
@@ -188,6 +191,7 @@ fn settings_say_where_they_come_from_and_flags_win() {
     assert!(output.status.success(), "{}", text(&output.stderr));
     let printed = text(&output.stdout);
     assert!(!printed.contains("secret"), "{printed}");
+
     let rows: Vec<serde_json::Value> = serde_json::from_str(&printed).unwrap();
     let row = |key: &str| {
         rows.iter()
@@ -232,7 +236,7 @@ fn a_wrong_setting_is_named_with_its_origin_and_exit_code_2() {
 }
 
 #[test]
-fn roles_apart_need_a_shared_bus_and_store() {
+fn separate_roles_need_a_shared_bus_and_store() {
     let dir = dir();
     let args = ["run", "relay", "--listen", "127.0.0.1:0"];
     let output = parlor(dir.path(), &args);
@@ -308,7 +312,7 @@ fn every_command_has_help_with_examples_and_unknown_words_exit_2() {
 }
 
 #[test]
-fn completions_and_doctor_without_a_server() {
+fn completions_and_doctor_work_without_a_server() {
     let dir = dir();
     assert!(text(&parlor(dir.path(), &["completions", "bash"]).stdout).contains("parlor"));
     let doctor = parlor(
@@ -322,7 +326,7 @@ fn completions_and_doctor_without_a_server() {
     assert!(gateway["remedy"].as_str().unwrap().contains("parlor up"));
 }
 
-/// A world of two whose characters speak through a language model.
+/// A world with two characters who speak through a language model.
 const LLM_WORLD: &str = r#"[world]
 name = "voiced"
 [llm]
@@ -407,7 +411,7 @@ fn a_model_without_its_key_is_refused_at_once_with_the_variable() {
 }
 
 #[test]
-fn an_address_in_a_world_file_needs_the_operators_leave() {
+fn a_model_address_in_a_world_file_needs_the_operators_permission() {
     let dir = dir();
     let world = LLM_WORLD.replace(
         "[llm]",
@@ -425,6 +429,7 @@ fn an_address_in_a_world_file_needs_the_operators_leave() {
         ];
         parlor_with(dir.path(), ("PARLOR_LLM_ENDPOINTS", endpoints), &args)
     };
+
     let refused = play("http://elsewhere/v1");
     assert_eq!(refused.status.code(), Some(2));
     assert!(
@@ -432,6 +437,7 @@ fn an_address_in_a_world_file_needs_the_operators_leave() {
         "{}",
         text(&refused.stderr)
     );
+
     // Nobody listens there, so the fallback speaks.
     let allowed = play("http://127.0.0.1:9/v1");
     assert!(allowed.status.success(), "{}", text(&allowed.stderr));
@@ -443,7 +449,7 @@ fn an_address_in_a_world_file_needs_the_operators_leave() {
 }
 
 #[test]
-fn a_prompt_needs_a_conversation_of_the_store() {
+fn prompt_needs_a_stored_conversation() {
     let dir = dir();
     let unknown = "5b0e2f3c-6b1e-5c53-9d0b-0d7c1a2f9f10";
     for (id, part) in [
@@ -461,7 +467,7 @@ fn a_prompt_needs_a_conversation_of_the_store() {
 }
 
 #[test]
-fn what_is_not_there_is_told_and_fails() {
+fn commands_report_a_missing_world_id_or_file_and_fail() {
     let dir = dir();
     let meant = "there is no world 'frends' (did you mean 'friends'?)";
     for (words, told) in [
@@ -490,6 +496,7 @@ fn what_is_not_there_is_told_and_fails() {
         assert!(!output.status.success(), "{words}: {said}");
         assert!(said.contains(told), "{words}: {said}");
     }
+
     let silent = parlor(dir.path(), &["export", "--world", "friends"]);
     assert!(silent.status.success() && silent.stdout.is_empty());
     assert!(text(&silent.stderr).contains("nothing has been said in friends yet"));

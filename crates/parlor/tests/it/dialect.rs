@@ -69,6 +69,7 @@ fn a_trained_text_speaks_in_a_world() {
         said.contains("kind = \"markov\"\n  file = \"cats.markov\""),
         "{said}"
     );
+
     let tried = stdout_of(
         dir,
         &[
@@ -97,6 +98,7 @@ fn a_trained_text_speaks_in_a_world() {
             ]
         )
     );
+
     world(dir, "markov", "cats.markov");
     assert_eq!(stdout_of(dir, &["check", "w.toml"]), "w.toml: good\n");
     let words = [
@@ -109,7 +111,7 @@ fn a_trained_text_speaks_in_a_world() {
 }
 
 #[test]
-fn an_export_is_shown_and_changes_nothing() {
+fn inspecting_an_export_writes_no_file() {
     let dir = dir();
     fs::write(dir.path().join("chat.txt"), CHAT).unwrap();
     let shown = stdout_of(dir.path(), &["dialect", "import", "chat.txt"]);
@@ -151,6 +153,7 @@ fn a_chat_becomes_a_private_replay_that_speaks_in_a_world() {
         assert!(!replay.contains(private), "{private}: {replay}");
     }
     assert!(replay.contains("The cat ate the cake"), "{replay}");
+
     world(dir, "replay", "c.replay");
     for line in lines(dir) {
         assert!(replay.contains(&line), "{line}");
@@ -159,7 +162,7 @@ fn a_chat_becomes_a_private_replay_that_speaks_in_a_world() {
 }
 
 #[test]
-fn the_printed_lines_work_as_printed() {
+fn the_suggested_settings_work_in_a_world_file() {
     let dir = dir();
     let dir = dir.path();
     let line =
@@ -169,6 +172,7 @@ fn the_printed_lines_work_as_printed() {
         + &line(2, "Prof. Elm", "Then we can go.")
         + &line(3, "Ann: Work", "After tea.");
     fs::write(dir.join("chat.txt"), chat).unwrap();
+
     for who in ["Prof. Elm", "Ann"] {
         let make = [
             "dialect",
@@ -207,7 +211,7 @@ fn the_printed_lines_work_as_printed() {
 }
 
 #[test]
-fn what_parlor_writes_it_reads() {
+fn parlors_own_transcript_can_be_imported() {
     let dir = dir();
     let play = [
         "play", "friends", "--from", "ross", "--to", "rachel", "--seed", "7", "--format", "jsonl",
@@ -221,7 +225,7 @@ fn what_parlor_writes_it_reads() {
 }
 
 #[test]
-fn what_was_taken_for_granted_is_said() {
+fn a_guessed_encoding_and_date_order_are_reported() {
     let dir = dir();
     let chat =
         b"1/2/23, 09:00 - Zo\xeb: Gr\xfc\xdfe aus M\xfcnchen\n1/2/23, 09:01 - Ben: Hallo Zo\xeb\n";
@@ -238,7 +242,7 @@ fn what_was_taken_for_granted_is_said() {
 }
 
 #[test]
-fn mistakes_are_told_in_words() {
+fn bad_input_gets_a_clear_error() {
     let dir = dir();
     let dir = dir.path();
     fs::write(dir.join("chat.txt"), CHAT).unwrap();

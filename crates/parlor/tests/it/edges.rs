@@ -40,7 +40,8 @@ const ALLOWED: &[(&str, &str)] = &[
 /// What the tests of any crate may use.
 const FOR_TESTS: &[&str] = &["parlor-testkit", "parlor-store-sqlite"];
 
-/// The binary and the crates for development, which may depend on any crate, and on which none may depend.
+/// The binary and the development crates. They may depend on any crate, and no crate may depend on
+/// them.
 const ON_TOP: &[&str] = &[
     "parlor",
     "parlor-sandbox",
@@ -49,7 +50,7 @@ const ON_TOP: &[&str] = &[
 ];
 
 #[test]
-fn no_crate_knows_more_than_the_house_allows() {
+fn crates_have_only_the_allowed_dependencies() {
     let allowed: BTreeMap<_, _> = ALLOWED.iter().copied().collect();
     let mut wrong = Vec::new();
     for (name, dependencies) in workspace() {
@@ -89,6 +90,7 @@ fn workspace() -> BTreeMap<String, BTreeSet<String>> {
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
+
     let metadata: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     let packages = metadata["packages"].as_array().unwrap();
     let name = |value: &serde_json::Value| value["name"].as_str().unwrap().to_owned();
@@ -97,6 +99,7 @@ fn workspace() -> BTreeMap<String, BTreeSet<String>> {
         ours.len() >= ALLOWED.len(),
         "cargo metadata shows only {ours:?}"
     );
+
     packages
         .iter()
         .map(|package| {

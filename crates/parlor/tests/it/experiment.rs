@@ -59,7 +59,7 @@ fn the_results_are_the_same_to_the_byte_on_any_number_of_threads() {
 }
 
 #[test]
-fn the_manifest_says_what_was_run_and_what_came_of_it() {
+fn the_manifest_lists_the_inputs_and_the_results() {
     let dir = dir();
     fs::write(dir.path().join("small.toml"), SMALL).unwrap();
     let output = parlor(dir.path(), &["experiment", "run", "small.toml", "--json"]);
@@ -95,7 +95,7 @@ fn the_manifest_says_what_was_run_and_what_came_of_it() {
 }
 
 #[test]
-fn a_run_begins_with_what_was_read_of_a_graph() {
+fn a_run_first_prints_a_summary_of_the_imported_graph() {
     let dir = dir();
     let file = |name: &str, edges: &str| {
         let source = format!(
@@ -128,7 +128,7 @@ fn a_run_begins_with_what_was_read_of_a_graph() {
 }
 
 #[test]
-fn what_is_wrong_with_an_experiment_is_told_and_nothing_is_written() {
+fn an_invalid_experiment_is_reported_and_nothing_is_written() {
     let dir = dir();
     fs::write(dir.path().join("secret.csv"), "a,b\n").unwrap();
     let inside = dir.path().join("inside");
@@ -158,7 +158,7 @@ fn what_is_wrong_with_an_experiment_is_told_and_nothing_is_written() {
 }
 
 #[test]
-fn the_examples_are_good_and_their_schema_is_up_to_date() {
+fn the_examples_are_valid_and_their_schema_is_up_to_date() {
     let output = parlor(dir().path(), &["schema", "experiment"]);
     let kept = fs::read_to_string(examples().join("experiment.schema.json")).unwrap();
     assert!(

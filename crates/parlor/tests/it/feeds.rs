@@ -8,7 +8,7 @@ const WORLD: &str = "[world]\nname = \"lake\"\n[mechanics.pool]\nsource = \"news
     [[characters]]\nname = \"Ann\"\n[[characters]]\nname = \"Bo\"\n";
 
 #[test]
-fn a_feeds_file_is_beside_the_world_file_and_goes_along_with_it() {
+fn a_feed_file_is_found_beside_the_world_file_and_exported_with_it() {
     let dir = dir();
     let home = dir.path().join("home");
     let away = dir.path().join("away");

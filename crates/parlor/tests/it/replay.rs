@@ -49,7 +49,7 @@ fn a_recorded_run_is_replayed_to_the_byte() {
 }
 
 #[test]
-fn a_run_that_broke_off_goes_on_as_if_it_had_not() {
+fn an_interrupted_run_resumes_with_the_same_result() {
     let dir = dir();
     let run = recorded(dir.path());
     let whole = fs::read(dir.path().join("run.jsonl")).unwrap();
@@ -74,7 +74,7 @@ fn a_run_that_broke_off_goes_on_as_if_it_had_not() {
 }
 
 #[test]
-fn a_fork_shares_what_came_before_and_takes_another_turn() {
+fn a_fork_keeps_the_earlier_lines_and_then_diverges() {
     let dir = dir();
     let run = recorded(dir.path());
     let at = run
@@ -112,7 +112,7 @@ fn a_fork_shares_what_came_before_and_takes_another_turn() {
 }
 
 #[test]
-fn a_recording_brings_its_world_along() {
+fn a_recording_contains_its_world() {
     let dir = dir();
     let made = parlor(dir.path(), &["new", "teahouse"]);
     assert!(made.status.success());
@@ -133,7 +133,7 @@ fn a_recording_brings_its_world_along() {
 }
 
 #[test]
-fn what_does_not_fit_the_recording_is_named() {
+fn a_mismatch_with_the_recording_is_reported() {
     let dir = dir();
     recorded(dir.path());
     let path = dir.path().join("run.jsonl");
@@ -171,7 +171,7 @@ fn what_does_not_fit_the_recording_is_named() {
 }
 
 #[test]
-fn a_servers_recording_goes_on_in_its_own_store_alone() {
+fn a_servers_recording_can_only_be_continued_with_the_same_store() {
     let dir = dir();
     let file = dir.path().join("run.jsonl");
     let size = || fs::metadata(&file).map_or(0, |file| file.len());

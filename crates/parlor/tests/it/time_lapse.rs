@@ -20,7 +20,7 @@ fn lines(transcript: &str) -> Vec<Value> {
 }
 
 #[test]
-fn a_day_of_the_friends_has_whole_conversations_at_all_hours() {
+fn a_simulated_day_has_complete_conversations_at_all_hours() {
     let (transcript, totals) = play("friends --hours 24 --seed 7");
     let said = lines(&transcript);
     let times: Vec<_> = said
@@ -66,7 +66,7 @@ fn the_same_seed_gives_the_same_talks_and_posts_of_bots() {
 }
 
 #[test]
-fn what_can_not_be_played_is_refused_with_a_remedy() {
+fn unsupported_worlds_and_flags_are_refused_with_a_remedy() {
     for (args, remedy) in [
         (&["hogwarts", "--hours", "1"][..], "parlor up"),
         (&["chatlings", "--hours", "1"], "parlor forecast"),

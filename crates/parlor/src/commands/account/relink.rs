@@ -1,4 +1,5 @@
-//! `parlor account relink`: lets an issuer's tokens open the accounts that were made under its earlier address.
+//! `parlor account relink`: links the accounts that were created under an issuer's earlier address
+//! to its new one.
 
 use anyhow::{Context, bail, ensure};
 use parlor_console::output::say;
@@ -70,12 +71,13 @@ pub(super) async fn run(
     ))
 }
 
-/// Looks for an account of an issuer that an earlier version of Parlor has not recorded.
+/// Searches for an account of this issuer. Earlier versions of Parlor created accounts without
+/// recording the issuer.
 async fn has_accounts(store: &dyn Store, issuer: &str) -> PortResult<bool> {
     let mut after = None;
     loop {
         let mut page = store.accounts(after.as_ref(), ACCOUNTS_MAX).await?;
-        // The backend's accounts have an empty source.
+        // Accounts that were created by the operator's backend have an empty source.
         if !issuer.is_empty() && page.iter().any(|account| is_account_of(issuer, account)) {
             return Ok(true);
         }

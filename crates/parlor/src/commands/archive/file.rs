@@ -1,4 +1,4 @@
-//! The file of an archive: a header, then a line for each item.
+//! Reads and writes archive files, which have a header line and then a line for each item.
 
 use crate::commands::backup::ScratchFile;
 use anyhow::{Context, ensure};
@@ -20,9 +20,9 @@ use std::io::{BufRead, BufReader, BufWriter, Lines, Write};
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
 
-/// Items in one transaction.
+/// The maximum number of items in one transaction.
 pub(super) const BATCH_MAX: u32 = 200;
-/// Most archives of one month in one directory.
+/// The maximum number of archives of one month in one directory.
 const PARTS_MAX: u32 = 1_000;
 const FORMAT_VERSION: u32 = 2;
 
@@ -37,7 +37,8 @@ pub(super) struct ArchiveHeader {
     #[serde(default)]
     pub(super) store_moves: u32,
     pub(super) month: String,
-    /// Only in the first form, whose lines are messages: how many.
+    /// The number of messages. Only set in the first version of the format, whose lines are
+    /// messages.
     #[serde(skip_serializing)]
     pub(super) messages: Option<u64>,
 }
@@ -53,10 +54,10 @@ struct ArchiveLine {
 
 pub(super) struct ArchiveWriter {
     out: BufWriter<GzEncoder<File>>,
-    /// Its name until it is complete.
+    /// The temporary file that is written to until the archive is complete.
     part: ScratchFile,
     path: PathBuf,
-    /// Locked, so that no other run takes the same names.
+    /// The directory, which is locked so that no other run uses the same file names.
     dir: File,
     lines: u64,
 }
@@ -75,19 +76,22 @@ impl ArchiveWriter {
             month: month.to_string(),
             messages: None,
         };
+
         let locked = File::open(dir).with_context(|| unreadable(dir))?;
         // Some network file systems have no locks.
-        let is_taken = matches!(locked.try_lock(), Err(fs::TryLockError::WouldBlock));
+        let is_locked_by_other = matches!(locked.try_lock(), Err(fs::TryLockError::WouldBlock));
         ensure!(
-            !is_taken,
+            !is_locked_by_other,
             "another `parlor archive` is writing to '{}': wait for it",
             dir.display()
         );
+
         let path = free_name(dir, month)?;
         let part = ScratchFile::create(path.with_extension("gz.part"))?;
         let file = private::create(&part.0).with_context(|| unwritable(&part.0))?;
         let mut out = BufWriter::new(GzEncoder::new(file, Compression::default()));
         writeln!(out, "{}", serde_json::to_string(&header)?)?;
+
         Ok(Self {
             out,
             part,
@@ -110,7 +114,7 @@ impl ArchiveWriter {
             .with_context(|| unwritable(&self.part.0))
     }
 
-    /// Puts the file on disk, reads it back, and gives it its name.
+    /// Syncs the file to disk, verifies it by reading it back, and gives it its final name.
     pub(super) fn finish(self) -> anyhow::Result<PathBuf> {
         let gzip = self.out.into_inner().map_err(|error| error.into_error());
         gzip.and_then(|gzip| gzip.finish()?.sync_all())
@@ -119,6 +123,7 @@ impl ArchiveWriter {
             count_lines(&self.part.0)? == self.lines,
             damaged(&self.part.0)
         );
+
         self.part.rename_to(&self.path)?;
         self.dir.sync_all()?;
         Ok(self.path)
@@ -136,7 +141,7 @@ fn free_name(dir: &Path, month: Month) -> anyhow::Result<PathBuf> {
     free.with_context(|| format!("'{}' has too many archives of {month}", dir.display()))
 }
 
-/// Reads a whole archive, which checks its sum, and counts the lines after its header.
+/// Reads a whole archive, which verifies its checksum, and counts the lines after its header.
 pub(super) fn count_lines(path: &Path) -> anyhow::Result<u64> {
     let counted = ArchiveReader::open(path)?
         .lines
@@ -168,15 +173,20 @@ impl ArchiveReader {
     pub(super) fn open(path: &Path) -> anyhow::Result<Self> {
         let file = File::open(path).with_context(|| unreadable(path))?;
         let mut lines = BufReader::new(MultiGzDecoder::new(file)).lines();
-        let none = || format!("'{}' is not a Parlor archive", path.display());
-        let first = lines.next().with_context(none)?.with_context(none)?;
-        let header: ArchiveHeader = serde_json::from_str(&first).with_context(none)?;
+
+        let not_an_archive = || format!("'{}' is not a Parlor archive", path.display());
+        let first = lines
+            .next()
+            .with_context(not_an_archive)?
+            .with_context(not_an_archive)?;
+        let header: ArchiveHeader = serde_json::from_str(&first).with_context(not_an_archive)?;
         ensure!(
             header.parlor_archive <= FORMAT_VERSION,
             "'{}' was written by a newer Parlor (form {})",
             path.display(),
             header.parlor_archive
         );
+
         Ok(Self {
             header,
             lines,

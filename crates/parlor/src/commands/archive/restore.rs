@@ -1,4 +1,4 @@
-//! `parlor archive --restore`. It can be repeated, also after it was killed.
+//! `parlor archive --restore`. It is safe to run again, even after it was killed.
 
 use super::file::{
     ArchiveBatch, ArchiveHeader, ArchiveReader, BATCH_MAX, ItemCounts, count_lines, damaged,
@@ -49,6 +49,7 @@ impl StoreChange {
                 Self::None
             });
         }
+
         ensure!(
             header.messages.is_none(),
             "it is from an early version, whose archives fit only a {} store: move the store back to restore it",
@@ -96,7 +97,7 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
     let mut worlds = BTreeSet::new();
     let mut live_events = 0;
     while let Some(mut batch) = file.next_batch()? {
-        // These refer to other rows by the numbers that a move changes.
+        // Live events refer to other rows by numbers that change when the store is moved.
         if batch.kind == HistoryKind::Happenings && change != StoreChange::None {
             live_events += batch.items.len();
             continue;
@@ -107,7 +108,7 @@ pub(super) async fn run(store: &dyn Store, path: &Path) -> anyhow::Result<()> {
         let count = store.restore_history(&batch.world, batch.kind, &batch.items);
         restored.add(&batch, count.await?);
         worlds.insert(batch.world);
-        // A running server gets its turn.
+        // Pause, so that a running server can use the store too.
         tokio::time::sleep(began.elapsed()).await;
     }
 

@@ -4,8 +4,8 @@
 use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
 use std::collections::HashSet;
 
-/// The kinds of entries that belong to another entry, such as a table. Kinds of two words come before those that
-/// they begin with.
+/// The kinds of entries that belong to another entry, such as a table. A kind must come before any
+/// shorter kind that is a prefix of it.
 const PARTS: [&str; 13] = [
     "COMMENT",
     "TABLE DATA",
@@ -36,7 +36,7 @@ struct DumpEntry<'a> {
 }
 
 impl<'a> DumpContents<'a> {
-    /// Entries of other kinds than those that Parlor creates are left out.
+    /// Parses the listing, skipping entries of kinds that Parlor never creates.
     pub(super) fn parse(listing: &'a str) -> Self {
         let mut entries = Vec::new();
         let mut lines = listing.lines().peekable();
@@ -49,7 +49,7 @@ impl<'a> DumpContents<'a> {
         Self(entries)
     }
 
-    /// The schemas that have the tables by which a store of Parlor's is recognized.
+    /// Returns the schemas that contain a Parlor store, recognized by its tables.
     pub(super) fn stores(&self) -> Vec<&'a str> {
         let has_table = |schema: &str, name: &str| {
             let mut tables = self.0.iter().filter(|entry| entry.kind == "TABLE");

@@ -9,9 +9,9 @@ use parlor_store_postgres::{MIGRATIONS_TABLE, OwnObjects};
 use std::collections::{BTreeSet, HashMap};
 use std::path::Path;
 
-/// A dump that has been read to its end, and holds a store that this program can open.
+/// A dump that has been read completely, and holds a store that this program can open.
 pub(super) struct CheckedDump {
-    /// The schema in which it has Parlor's objects.
+    /// The schema that contains Parlor's objects.
     schema: String,
     /// The statements that create and fill those objects.
     script: ScratchFile,
@@ -41,7 +41,7 @@ impl CheckedDump {
             MIGRATIONS_TABLE,
         ];
         let migrations = output_of(reader(file, &only_migrations)).await?;
-        let own = OwnObjects::of(&applied_in(&migrations))
+        let own = OwnObjects::of(&applied_migrations(&migrations))
             .with_context(|| format!("'{name}' can't be restored"))?;
         if own.is_empty() {
             bail!("'{name}' has Parlor's tables, but not their data");
@@ -73,7 +73,8 @@ impl CheckedDump {
                 EXECUTE format('CREATE SCHEMA %I', {schema});
             END IF; END $do$"
         );
-        // The script names its schema, which need not be the one in which this store's address looks for tables.
+        // The script names its schema, which may differ from the one in this connection's search
+        // path.
         let check_schema = format!(
             "RESET search_path;
             DO $do$ BEGIN IF current_schema() IS DISTINCT FROM {schema} THEN
@@ -120,8 +121,8 @@ fn drop_statements(objects: &OwnObjects) -> Vec<String> {
         .collect()
 }
 
-/// The versions and checksums in the rows of the table of migrations, as `COPY` prints them.
-fn applied_in(rows: &str) -> HashMap<i64, Vec<u8>> {
+/// Parses the versions and checksums from the rows of the migrations table, as `COPY` prints them.
+fn applied_migrations(rows: &str) -> HashMap<i64, Vec<u8>> {
     let parse = |row: &str| {
         let mut columns = row.split('\t');
         let version = columns.next()?.parse().ok()?;

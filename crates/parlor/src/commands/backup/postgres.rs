@@ -1,4 +1,5 @@
-//! Backs up and restores with PostgreSQL's own tools, which know every version of the server and of their format.
+//! Backs up and restores with PostgreSQL's own tools, which support every version of the server and
+//! of the dump format.
 
 use anyhow::{Context, bail};
 use parlor_model::{SystemClock, container};
@@ -70,11 +71,14 @@ pub(super) fn read_data(
     let mut child = unpack
         .spawn()
         .with_context(|| not_installed("pg_restore"))?;
+
     let output = child.stdout.take();
     let output = output.context("the output of pg_restore can't be read")?;
     let result = read(&mut BufReader::new(output));
+
     let ended = child.wait_with_output()?;
-    // If `read` gave up first, `pg_restore` was killed by a signal.
+    // If `read` stopped early, `pg_restore` was killed by a signal, and the error of `read` is the
+    // one to report.
     if ended.status.code().is_some_and(|code| code != 0)
         || (result.is_ok() && !ended.status.success())
     {
@@ -116,10 +120,11 @@ pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
         .output()
         .await
         .with_context(|| not_installed(&program))?;
+
     if !ended.status.success() {
-        let said = String::from_utf8_lossy(&ended.stderr);
+        let stderr = String::from_utf8_lossy(&ended.stderr);
         // The rest is the full text of the failed statement.
-        let reason = said.split("Command was:").next().unwrap_or_default();
+        let reason = stderr.split("Command was:").next().unwrap_or_default();
         let reason = reason
             .strip_prefix(&format!("{program}:"))
             .unwrap_or(reason);
@@ -166,7 +171,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_never_gets_into_the_list_of_processes() {
+    fn the_password_is_removed_from_the_address_on_the_command_line() {
         let (address, password) = without_password("postgres://a:p%40ss%@h:1/d?sslmode=require");
         assert_eq!(address, "postgres://a@h:1/d?sslmode=require");
         assert_eq!(password.as_deref(), Some("p@ss%"));

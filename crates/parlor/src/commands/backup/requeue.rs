@@ -1,6 +1,9 @@
-//! After a restore the store and the bus are from different moments: events in flight at the time of the backup are
-//! gone, and those on the bus belong to a history that no longer exists. So each active conversation gets its next
-//! event put into the outbox again, as the same event; a duplicate delivery does nothing.
+//! Resumes conversations after a restore.
+//!
+//! The store and the bus are then from different moments: events that were in flight during the
+//! backup are gone, and those on the bus belong to a history that no longer exists. So the next
+//! event of each active conversation is put into the outbox again. It keeps its id, so a duplicate
+//! delivery has no effect.
 
 use parlor_engine::Engine;
 use parlor_model::{
@@ -13,7 +16,7 @@ use uuid::Uuid;
 
 /// Rows read per query.
 const PAGE: u32 = 500;
-/// Most levels between a side thread and its root conversation.
+/// The maximum depth of a side thread below its root conversation.
 const PARENTS_MAX: usize = 64;
 
 /// Requeues the active conversations of a world and returns how many.
@@ -28,6 +31,7 @@ pub(super) async fn world(
         status: Some(ConversationStatus::Active),
         ..ConversationFilter::default()
     };
+
     let mut after = None;
     let mut requeued = 0;
     loop {
@@ -42,6 +46,7 @@ pub(super) async fn world(
                 batch.push(effects);
             }
         }
+
         requeued += batch.len() as u64;
         store.commit(&batch).await?;
         after = page.next;
@@ -59,6 +64,7 @@ async fn next_event(
     conversation: Conversation,
 ) -> anyhow::Result<Option<OutboxRow>> {
     let trace = root_id(store, &conversation).await?;
+
     let mut last = None;
     let mut after = MessageCursor::Start;
     loop {
@@ -72,10 +78,12 @@ async fn next_event(
             None => break,
         }
     }
+
     let Some(last) = last else {
         let opening = engine.reopen(conversation, None);
         return Ok(opening.and_then(|effects| effects.sends.into_iter().next()));
     };
+
     let Some(hearer) = last.to.first().and_then(|name| world.named(name)) else {
         return Ok(None);
     };

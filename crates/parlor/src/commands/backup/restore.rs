@@ -1,5 +1,6 @@
-//! Puts a backup into a store. Each way checks the whole file first, then saves what the store holds, and only then
-//! replaces it in a single step, so a restore that fails or is killed leaves the store as it was.
+//! Loads a backup into a store. For every kind of backup and store, the whole file is checked
+//! first, then the store's contents are saved, and only then are they replaced in a single step. So
+//! a restore that fails or is killed leaves the store unchanged.
 
 use super::load::CheckedDump;
 use super::{RestoreArgs, ScratchFile, postgres, transfer, with_suffix};
@@ -85,6 +86,7 @@ fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<(
             save_sqlite(path).context(CANT_SAVE)?;
         }
     }
+
     // The log of the old database must not be applied to the new one.
     remove_logs_of(path)?;
     part.rename_to(path)
@@ -132,6 +134,7 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     let existing = store.own_objects().await.context(
         "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
     )?;
+
     if args.replace {
         ensure!(
             !has_running_server(&store).await,
@@ -139,6 +142,7 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
             redact(&settings.store)
         );
     }
+
     let save_existing = async || {
         if args.replace && !args.discard && !existing.is_empty() {
             save_postgres(settings).await.context(CANT_SAVE)?;
@@ -165,11 +169,13 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
         store.migrate().await?;
         store.import_tables(&rows, args.replace).await?;
     }
+
     store.close().await;
     Ok(())
 }
 
-/// Watches for a new heartbeat. That doesn't depend on the machines' clocks, and a server that was killed sends none.
+/// Waits for a new heartbeat. This doesn't depend on the machines' clocks, and isn't misled by the
+/// last heartbeat of a server that was killed.
 async fn has_running_server(store: &impl Presence) -> bool {
     let heartbeats = async || -> BTreeSet<_> {
         let roles = store.roles(ROLES_MAX).await.unwrap_or_default();

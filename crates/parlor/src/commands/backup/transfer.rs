@@ -1,4 +1,4 @@
-//! Converts a backup of PostgreSQL for SQLite.
+//! Converts a PostgreSQL backup to SQLite.
 
 use super::{ScratchFile, postgres};
 use parlor_store_postgres::schema_version;

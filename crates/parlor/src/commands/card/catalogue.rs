@@ -1,5 +1,5 @@
-//! `parlor card import|list|remove`: the characters in a world's catalogue. Works alongside running servers, which
-//! add them to the cast or remove them within a second or two.
+//! `parlor card import|list|remove`: manages the characters in a world's catalogue. Works alongside
+//! running servers, which update their cast within a second or two.
 
 use super::{CardImportArgs, ListArgs, RemoveArgs, printable_note, read_cards, read_with};
 use crate::commands::{open_store, read_store};
@@ -29,17 +29,20 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
     if args.slug.is_some() && args.files.len() > 1 {
         bail!("--as names one character: give one file");
     }
+
     let world = worlds::load(&args.world)?;
     let books = args.lorebooks.iter();
     let books = books.map(|path| read_with(path, read_lorebook));
     let books: Vec<Lorebook> = books.collect::<anyhow::Result<_>>()?;
+
     let store = open_store(config).await?;
     let mut importer = CardImporter::new(&*store, &world);
-    let mut ended = ExitStatus::Success;
+    let mut status = ExitStatus::Success;
     let mut report = |error: anyhow::Error| {
         eprintln!("parlor: {error:#}");
-        ended = ExitStatus::FoundProblems;
+        status = ExitStatus::FoundProblems;
     };
+
     for file in &args.files {
         let cards = read_cards(file).map_err(&mut report).unwrap_or_default();
         if args.slug.is_some() && cards.len() > 1 {
@@ -50,6 +53,7 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
             ));
             continue;
         }
+
         for (shown, card) in cards {
             let joined = card.and_then(|card| {
                 let mut books = books.iter();
@@ -62,8 +66,9 @@ pub(super) async fn import(config: &Config, args: &CardImportArgs) -> anyhow::Re
             imported.unwrap_or_else(&mut report);
         }
     }
+
     store.close().await;
-    Ok(ended)
+    Ok(status)
 }
 
 async fn import_one(
@@ -83,15 +88,17 @@ async fn import_one(
     let imported = importer.import(card, &options, SystemClock.now()).await;
     let imported =
         imported.map_err(|error| anyhow!("{shown} can't be imported: {}", with_remedy(&error)))?;
-    let done = if imported.replaced {
+
+    let outcome = if imported.replaced {
         "has been replaced in the catalogue of"
     } else {
         "is in the catalogue of"
     };
     say(&format!(
-        "{} ({}) {done} {}; running servers add it to the cast",
+        "{} ({}) {outcome} {}; running servers add it to the cast",
         imported.name, imported.address, world.name
     ))?;
+
     if imported.name != card.name() {
         eprintln!("  note: there is another '{}' already", card.name());
     }
@@ -163,6 +170,7 @@ fn line(world: &Slug, one: &CatalogueListing, as_json: bool) -> String {
         })
         .to_string();
     }
+
     let changed = minute(one.changed_at);
     let picture = if one.picture { "  with a picture" } else { "" };
     let own = match one.owner {
@@ -189,12 +197,14 @@ pub(super) async fn remove(config: &Config, args: &RemoveArgs) -> anyhow::Result
         _ => None,
     };
     store.close().await;
+
     let Some(slug) = removed else {
         let who = &args.who;
-        let there = listed.iter().map(|one| one.address.as_str());
-        let help = suggest(who, "there are", there).unwrap_or_else(|| "it is empty".to_owned());
+        let slugs = listed.iter().map(|one| one.address.as_str());
+        let help = suggest(who, "there are", slugs).unwrap_or_else(|| "it is empty".to_owned());
         bail!("there is no '{who}' in the catalogue of '{world}' ({help})");
     };
+
     say(&format!(
         "{slug} is out of the catalogue of {world}; running servers remove it from the cast"
     ))?;
@@ -212,21 +222,22 @@ pub(super) fn pick<'a>(
 ) -> anyhow::Result<Option<&'a CatalogueListing>> {
     let name = who.to_lowercase();
     let id = |one: &CatalogueListing| character_id(world, &one.slug).to_string();
-    let ways: [&dyn Fn(&CatalogueListing) -> bool; 3] = [
+    let matchers: [&dyn Fn(&CatalogueListing) -> bool; 3] = [
         &|one| id(one) == who,
         &|one| one.address.as_str() == who,
         &|one| one.name.to_lowercase() == name,
     ];
-    for is_meant in ways {
-        let meant: Vec<_> = listed.iter().filter(|one| is_meant(one)).collect();
-        if let Some(known) = meant.iter().find(|one| !one.is_apart) {
+
+    for is_match in matchers {
+        let matching: Vec<_> = listed.iter().filter(|one| is_match(one)).collect();
+        if let Some(known) = matching.iter().find(|one| !one.is_apart) {
             return Ok(Some(known));
         }
-        match meant[..] {
+        match matching[..] {
             [] => {}
             [one] => return Ok(Some(one)),
             _ => {
-                let ids: Vec<_> = meant.iter().map(|one| id(one)).collect();
+                let ids: Vec<_> = matching.iter().map(|one| id(one)).collect();
                 bail!(
                     "several people have a '{who}' of their own: choose one by its id ({})",
                     ids.join(", ")

@@ -1,4 +1,4 @@
-//! `parlor card export`: a character as a card for other programs.
+//! `parlor card export`: writes a character as a card for other programs.
 
 use super::{CardExportArgs, catalogue, read_file, read_with};
 use crate::commands::read_store;
@@ -57,13 +57,15 @@ async fn from_catalogue(
         store.close().await;
         return Ok(None);
     };
+
     let kept = store.kept_card(&world.name, &found.slug).await?;
     let picture = store.kept_picture(&world.name, &found.slug).await?;
     store.close().await;
     let Some(kept) = kept else { return Ok(None) };
+
     let mut card = Card::from_json(kept.card.as_bytes())?;
     if found.owner.is_some() {
-        // The card's owner only means something on this server.
+        // The owner's id has no meaning on another server.
         card = card.for_everybody();
     }
     let picture = picture.and_then(|bytes| Picture::stored(&bytes).ok());
@@ -72,8 +74,8 @@ async fn from_catalogue(
 
 /// Embeds the card in the picture at `path` or, if there is none, in the character's own picture.
 fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
-    let is_there = path.try_exists().with_context(|| unreadable(path))?;
-    if is_there {
+    let exists = path.try_exists().with_context(|| unreadable(path))?;
+    if exists {
         let picture = read_file(path)?;
         return into_png(&picture, card).with_context(|| format!("'{}'", path.display()));
     }

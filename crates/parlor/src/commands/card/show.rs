@@ -1,4 +1,4 @@
-//! `parlor card show`: what card files hold.
+//! `parlor card show`: prints a summary of card files.
 
 use super::{read_cards, read_with};
 use parlor_console::ExitStatus;
@@ -10,14 +10,14 @@ use parlor_model::world::Llm;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
-/// Most characters shown of a text.
+/// The maximum number of characters that are shown of a text.
 const SHOWN_CHARS_MAX: usize = 200;
-/// Most characters shown of a note.
+/// The maximum number of characters that are shown of a note.
 const NOTE_CHARS_MAX: usize = 1_000;
 
 /// Shows each file. A file that is not a card is reported, and the others are still shown.
 pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus> {
-    let mut ended = ExitStatus::Success;
+    let mut status = ExitStatus::Success;
     for file in files {
         let cards = match read_cards(file) {
             Ok(cards) => cards,
@@ -26,23 +26,24 @@ pub(super) fn run(files: &[PathBuf], as_json: bool) -> anyhow::Result<ExitStatus
                     say(&book_text(file, &book, as_json))?;
                 } else {
                     eprintln!("parlor: {error:#}");
-                    ended = ExitStatus::FoundProblems;
+                    status = ExitStatus::FoundProblems;
                 }
                 continue;
             }
         };
+
         for (shown, card) in cards {
             match card {
                 Ok(card) if as_json => say(&summary(file, &card).to_string())?,
                 Ok(card) => say(&text(file, &card))?,
                 Err(error) => {
                     eprintln!("parlor: {shown}: {error}");
-                    ended = ExitStatus::FoundProblems;
+                    status = ExitStatus::FoundProblems;
                 }
             }
         }
     }
-    Ok(ended)
+    Ok(status)
 }
 
 fn book_text(file: &Path, book: &Lorebook, as_json: bool) -> String {
@@ -103,6 +104,7 @@ fn text(file: &Path, card: &Card) -> String {
         || format!("a card of version {}", card.version() as u8),
         str::to_owned,
     );
+
     let mut lines = vec![
         format!(
             "{}: {} ({}), {form}",
@@ -117,17 +119,19 @@ fn text(file: &Path, card: &Card) -> String {
             fields.assets.len(),
         ),
     ];
+
     let about = [
         ("by", &fields.creator),
         ("its version", &fields.character_version),
         ("who", &fields.description),
         ("notes", &fields.creator_notes),
     ];
-    let about = about.iter().filter(|(_, said)| !said.trim().is_empty());
-    lines.extend(about.map(|(what, said)| format!("  {what}: {}", printable(said))));
+    let about = about.iter().filter(|(_, value)| !value.trim().is_empty());
+    lines.extend(about.map(|(what, value)| format!("  {what}: {}", printable(value))));
     for note in notes(card) {
         lines.push(format!("  note: {}", printable_note(&note)));
     }
+
     lines.join("\n")
 }
 

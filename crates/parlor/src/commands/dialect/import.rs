@@ -1,4 +1,4 @@
-//! `parlor dialect import`: what is in chat exports, and dialects made of them.
+//! `parlor dialect import`: reports the contents of chat exports, and makes dialects from them.
 
 use super::output::{size, usage};
 use super::{DialectImportArgs, FormatArg, ImportKind, train};
@@ -28,11 +28,13 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     if args.format == FormatArg::Text {
         bail!("a text has no messages: 'parlor dialect train' learns from it");
     }
+
     let people = ChatPeople::default();
     let (mut collection, files) = read(args, &people)?;
     if collection.is_empty() {
         bail!("there are no messages in it: export a chat in which somebody writes");
     }
+
     let who = args.learning.who.as_deref();
     let who = who.map(|who| find(&collection, who)).transpose()?;
     let names = collection.people().map(|(name, _)| name);
@@ -43,12 +45,14 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
         Some(pseudonyms) => pseudonyms.name(name),
         None => name.to_owned(),
     };
+
     if args.json {
         let report = report(&files, &collection, &shown, args.out.as_deref());
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
         print(&files, &collection, &shown)?;
     }
+
     let Some((kind, out)) = args.kind.zip(args.out.as_ref()) else {
         return Ok(ExitStatus::Success);
     };
@@ -56,6 +60,7 @@ pub(super) fn run(args: &DialectImportArgs) -> anyhow::Result<ExitStatus> {
     if pseudonyms.is_some() || args.redact {
         collection = collection.concealed(pseudonyms.as_ref(), args.redact)?;
     }
+
     match kind {
         ImportKind::Replay => replay(collection, who.as_deref(), out, args),
         ImportKind::Markov => markov(collection, who.as_deref(), out, args),
@@ -81,12 +86,14 @@ fn read(
     let mut files = Vec::new();
     let is_users = |path: &&PathBuf| path.file_name().is_some_and(|name| name == SLACK_USERS);
     let (users, chats): (Vec<&PathBuf>, Vec<&PathBuf>) = args.files.iter().partition(is_users);
+
     let options = ReadOptions {
         format: args.format.format(),
         me: args.me.clone(),
         names: names(&users, people)?,
         people: people.clone(),
     };
+
     for path in chats {
         let file = File::open(path).with_context(|| unreadable(path))?;
         let name = || path.display().to_string();
@@ -101,6 +108,7 @@ fn read(
             notes: [messages.notes(), people.take_notes()].concat(),
         });
     }
+
     Ok((collection, files))
 }
 
@@ -137,6 +145,7 @@ fn replay(
     if let Some(who) = who {
         collection.keep_only(who);
     }
+
     let failed = || unwritable(out);
     let mut file = BufWriter::new(create_private(out, args.learning.force)?);
     let written = collection
@@ -147,6 +156,7 @@ fn replay(
     if args.json {
         return Ok(());
     }
+
     if written < collection.len() {
         say(&format!(
             "left out the {} oldest messages: a dialect's file has at most {}",
@@ -176,11 +186,11 @@ fn markov(
         }
     }
     drop(collection);
-    let (bytes, learnt) = trainer.finish()?;
+    let (bytes, stats) = trainer.finish()?;
     if args.json {
         return Ok(create_private(out, args.learning.force)?.write_all(&pack(&bytes))?);
     }
-    train::write(out, &bytes, &learnt, args.learning.force)
+    train::write(out, &bytes, &stats, args.learning.force)
 }
 
 fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> anyhow::Result<()> {
@@ -190,6 +200,7 @@ fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> 
             eprintln!("note: {}: {note}", read.file);
         }
     }
+
     let mut people: Vec<_> = collection.people().collect();
     let dates = match collection.dates() {
         Some((first, last)) => format!(", {} to {}", first.date(), last.date()),
@@ -202,6 +213,7 @@ fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> 
         grouped(collection.threads()),
         plural(collection.threads() as usize)
     ))?;
+
     people.sort_by_key(|(_, messages)| std::cmp::Reverse(*messages));
     for &(name, messages) in people.iter().take(PEOPLE_LISTED) {
         let shown = shown(name);
@@ -215,6 +227,7 @@ fn print(files: &[ReadFile], collection: &Collection, shown: &ShownName<'_>) -> 
     if more > 0 {
         say(&format!("              and {} more", grouped(more)))?;
     }
+
     print_skips(collection.skips())
 }
 

@@ -76,7 +76,7 @@ pub(crate) struct DialectImportArgs {
     json: bool,
 }
 
-/// What `train` and `import` share.
+/// The arguments that `train` and `import` share.
 #[derive(Debug, Args)]
 pub(crate) struct LearningArgs {
     /// How many words the next one depends on: 1 to 4 (for markov) [default: 2, or 4 for a language

@@ -1,4 +1,4 @@
-//! Says how a world uses a dialect's file.
+//! Formats the output of the commands that write a dialect's file.
 
 use parlor_model::text::grouped;
 use std::path::Path;
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_grouped_for_people() {
+    fn numbers_and_sizes_are_formatted_readably() {
         assert_eq!(grouped(0), "0");
         assert_eq!(grouped(999), "999");
         assert_eq!(grouped(1_234_567), "1,234,567");

@@ -1,4 +1,4 @@
-//! `parlor dialect train`: a markov model from texts and exports.
+//! `parlor dialect train`: trains a markov model from texts and chat exports.
 
 use super::output::{size, usage};
 use super::{FormatArg, TrainArgs};
@@ -40,6 +40,7 @@ pub(super) fn write(
     create_private(out, force)?
         .write_all(&packed)
         .with_context(|| unwritable(out))?;
+
     say(&format!(
         "learnt {} sentences, {} words and marks, {} different ones, order {}",
         grouped(stats.sentences),
@@ -71,6 +72,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
     if head.is_empty() {
         bail!("it is empty: give a file with text");
     }
+
     let is_text = match args.format {
         FormatArg::Text => true,
         FormatArg::Auto => match parlor_import::chat::detect(head) {
@@ -89,6 +91,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
         }
         return Ok(());
     }
+
     let who = args.learning.who.as_deref().map(str::to_lowercase);
     let mut found = false;
     let options = ReadOptions {
@@ -103,6 +106,7 @@ fn learn(trainer: &mut Trainer, path: &Path, args: &TrainArgs) -> anyhow::Result
             trainer.add(&message.text);
         }
     }
+
     for note in messages.notes() {
         eprintln!("note: {}: {note}", path.display());
     }

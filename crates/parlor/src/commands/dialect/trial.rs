@@ -1,4 +1,4 @@
-//! `parlor dialect try`: some lines of a dialect's file, in a world made for it.
+//! `parlor dialect try`: prints sample lines from a dialect's file, using a temporary world.
 
 use super::TryArgs;
 use anyhow::Context;
@@ -30,15 +30,18 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
         kind,
         bytes,
     )?;
+
     let dialects = registry::build(&world, None)?;
     let dialect = dialects.get(NAME).context("the dialect was built")?;
     let seed = seed.unwrap_or_else(|| random_id().as_u64_pair().0);
+
     let mut memory: Vec<PromptLine> = Vec::new();
     for n in 0..args.lines {
         let me = (n % 2) as usize;
         let speaker = &world.cast[me];
         let other = &world.cast[1 - me];
         let dice = Dice::new(seed, Uuid::from_u128(n.into()));
+
         let heard = args.heard.as_ref().map(|text| line(&other.name, text));
         let memory_now = heard.map_or_else(|| memory.clone(), |heard| vec![heard]);
         let purpose = if memory_now.is_empty() {
@@ -53,6 +56,7 @@ pub(super) fn run(args: &TryArgs, seed: Option<u64>) -> anyhow::Result<ExitStatu
             order: n + 1,
             ..Prompt::new(Arc::clone(speaker), purpose, dice)
         };
+
         let said = block_on(dialect.speak(&prompt))?.text;
         say(&said)?;
         memory.push(line(&speaker.name, &said));

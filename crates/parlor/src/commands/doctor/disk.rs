@@ -1,4 +1,4 @@
-//! Is an SQLite store intact, can it be written, and can it go on growing?
+//! Checks that an SQLite store is intact, writable, and has room to grow.
 
 use super::Finding;
 use parlor_server::config::Settings;
@@ -22,7 +22,8 @@ pub(super) fn is_new(settings: &Settings) -> bool {
     settings.bus == "embedded" && database(settings).is_some_and(|path| !path.exists())
 }
 
-/// Given that a server answers at `url`, reports a database file that it can't be using.
+/// Reports a problem if the server at `url` is not using the database file that these settings
+/// name.
 pub(super) fn foreign_store(settings: &Settings, url: &str) -> Option<Finding> {
     let database = database(settings)?;
     let is_unused = !database.exists() || is_in_use(&database) == Some(false);
@@ -59,7 +60,8 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     let name = dir.display();
     let disk = statvfs(dir).ok()?;
     let free = disk.f_bavail.saturating_mul(disk.f_frsize) / 1_000_000;
-    let seen = format!("{free} MB are free at {name}");
+    let detail = format!("{free} MB are free at {name}");
+
     Some(if let Err(error) = access(dir, Access::WRITE_OK) {
         Finding::bad(
             "disk",
@@ -69,10 +71,10 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     } else if free < FREE_MB_MIN {
         Finding::bad(
             "disk",
-            seen,
+            detail,
             "make room, move old months out (`parlor archive`), or set --data-dir: conversations stop when the disk is full",
         )
     } else {
-        Finding::good("disk", seen)
+        Finding::good("disk", detail)
     })
 }

@@ -1,5 +1,5 @@
-//! Does the language model answer, and does it accept the key? Asks each configured model for one word, the same way
-//! it is asked for lines; that costs a few tokens.
+//! Checks that each configured language model responds and accepts its key. Each model is asked for
+//! one word, in the same way as for a line, which costs a few tokens.
 
 use super::Finding;
 use super::roles::RunningRoles;
@@ -15,7 +15,7 @@ use std::time::Instant;
 
 /// The check's name in the report.
 const CHECK: &str = "llm";
-const ASKED_MAX: usize = 20;
+const MODELS_MAX: usize = 20;
 
 /// A model, and a world that may ask it.
 type ModelOfWorld<'w> = (ModelSpec, Option<&'w Arc<World>>);
@@ -26,7 +26,7 @@ pub(super) async fn findings(
     worlds: &[Arc<World>],
     roles: Option<&RunningRoles>,
 ) -> Vec<Finding> {
-    let mut findings = try_named(config, worlds).await;
+    let mut findings = check_configured_models(config, worlds).await;
     if let Some(roles) = roles {
         findings.extend(called_by_others(config, worlds, roles));
     }
@@ -64,7 +64,7 @@ fn called_by_others(config: &Config, worlds: &[Arc<World>], roles: &RunningRoles
     others.into_iter().map(describe).collect()
 }
 
-async fn try_named(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
+async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
     if models::is_off(&config.settings) {
         return Vec::new();
     }
@@ -75,8 +75,9 @@ async fn try_named(config: &Config, worlds: &[Arc<World>]) -> Vec<Finding> {
             return vec![Finding::bad(CHECK, format!("{error:#}"), remedy)];
         }
     };
+
     let (named, mut findings) = named(&models, worlds);
-    for (spec, world) in named.into_iter().take(ASKED_MAX) {
+    for (spec, world) in named.into_iter().take(MODELS_MAX) {
         let Some(world) = world else { continue };
         findings.push(match models.get(world, &spec) {
             Ok(model) => ask(&*model, &spec, world, config).await,
@@ -127,6 +128,7 @@ async fn ask(model: &dyn Model, spec: &ModelSpec, world: &World, config: &Config
             return Finding::bad(CHECK, detail, remedy(error.kind, spec, config));
         }
     };
+
     let refused = model.habits().refused_settings;
     if !refused.is_empty() {
         let refused = refused.join(", ");
@@ -140,6 +142,7 @@ fn remedy(fault: ModelFault, spec: &ModelSpec, config: &Config) -> String {
     let origin = spec.named().and_then(|named| keys.origin_of(named));
     let provider = spec.named().map(|named| named.provider());
     let variable = provider.map_or("the key's variable", Provider::key_variable);
+
     match fault {
         ModelFault::BadKey if origin == Some(connected_model::ORIGIN) => {
             "connect it again on the page, with a key that the provider accepts".to_owned()

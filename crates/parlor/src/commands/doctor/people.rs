@@ -1,4 +1,5 @@
-//! Can people sign in, is their token valid, and can they reach the characters they talk with?
+//! Checks that people can sign in, that a given token is valid, and that they can reach the
+//! characters.
 
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, DoctorArgs, Finding};
@@ -40,6 +41,7 @@ pub(super) async fn findings(
         Ok(client) => client,
         Err(error) => return vec![Finding::bad("auth", error, "see the message")],
     };
+
     if worlds.iter().any(|world| world.access == Access::Session) {
         findings.push(auth(config, &client, url).await);
     }
@@ -55,14 +57,15 @@ pub(super) async fn findings(
     findings
 }
 
-/// Have people signed in through an address of the issuer that no longer leads to their accounts?
+/// Reports a problem if people have signed in through an address of the issuer that no longer leads
+/// to their accounts.
 pub(super) async fn issuer(config: &Config, store: &dyn Store) -> Option<Finding> {
     let known = store.issuers().await.ok()?;
     let (what, remedy) = describe_change(&known, config.settings.issuer_url())?;
     Some(Finding::bad("issuer", what, remedy))
 }
 
-/// Does the auth role answer, with public keys for verifying tokens?
+/// Checks that the auth role responds, and has public keys for verifying tokens.
 async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
     let base = match &config.settings.auth_addr {
         Some(address) if address.contains("://") => address.clone(),
@@ -71,6 +74,7 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
     };
     let base = base.trim_end_matches('/');
     let url = format!("{base}/.well-known/jwks.json");
+
     let remedy =
         "start it (`parlor run auth`, or `parlor up`), or check --auth-addr; its log says more";
     let answer = match client.get(&url).send().await {
@@ -80,6 +84,7 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
         }
         Err(_) => return Finding::bad("auth", format!("nobody answers at {base}"), remedy),
     };
+
     let keys = answer
         .ok()
         .and_then(|set| set["keys"].as_array().map(Vec::len));
@@ -91,12 +96,13 @@ async fn auth(config: &Config, client: &Client, gateway: &str) -> Finding {
     }
 }
 
-/// Is this access token valid under the keys that the roles use?
+/// Checks that an access token is valid under the keys that the roles use.
 async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     let keys = match AccountStore::public_keys(store).await {
         Ok(keys) => keys,
         Err(error) => return Finding::bad("token", error, "check the store"),
     };
+
     let read = Verifier::of(&keys).read(token, now);
     if let Ok(checked) = &read
         && let Ok(None) = store.granted(checked.person.sign_in, now).await
@@ -104,6 +110,7 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
         let detail = "its sign-in has ended";
         return Finding::bad("token", detail, "sign in again (POST /login)");
     }
+
     match read {
         Ok(checked) => Finding::good(
             "token",
@@ -128,7 +135,8 @@ async fn token(store: &dyn Store, token: &str, now: DateTime<Utc>) -> Finding {
     }
 }
 
-/// Does a WebSocket open, and is the token accepted? Asks for a nonexistent character, so that no session begins.
+/// Checks that a WebSocket opens and that the token is accepted. It requests a character that
+/// doesn't exist, so no session begins.
 async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     let base = base.trim_end_matches('/');
     let url = format!("{base}/ws/{}", Uuid::nil());
@@ -141,12 +149,13 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
     if let Some(token) = token {
         request = request.bearer_auth(token);
     }
-    let start = "start it (`parlor run chat-ws`), or name its address with --chat-url";
+
+    let start_remedy = "start it (`parlor run chat-ws`), or name its address with --chat-url";
     let answer = match request.send().await {
         Ok(answer) if answer.status() == StatusCode::SWITCHING_PROTOCOLS => answer,
         Ok(answer) if answer.status() == StatusCode::NOT_FOUND => {
             let detail = format!("nobody takes WebSockets at {base}");
-            return Finding::bad("chat-ws", detail, start);
+            return Finding::bad("chat-ws", detail, start_remedy);
         }
         Ok(answer) => {
             let detail = format!(
@@ -156,11 +165,14 @@ async fn chat_ws(client: &Client, base: &str, token: Option<&str>) -> Finding {
             let remedy = "check that proxies pass upgrades on, and check PARLOR_ALLOWED_HOSTS";
             return Finding::bad("chat-ws", detail, remedy);
         }
-        Err(_) => return Finding::bad("chat-ws", format!("nobody answers at {base}"), start),
+        Err(_) => {
+            return Finding::bad("chat-ws", format!("nobody answers at {base}"), start_remedy);
+        }
     };
+
     let closed = match answer.upgrade().await {
         Ok(stream) => tokio::time::timeout(ANSWER_WITHIN, close_code(stream)).await,
-        Err(error) => return Finding::bad("chat-ws", error, start),
+        Err(error) => return Finding::bad("chat-ws", error, start_remedy),
     };
     match (closed.ok().flatten(), token) {
         (Some(UNAUTHORIZED), None) => Finding::good(
@@ -197,7 +209,7 @@ async fn close_code(mut stream: Upgraded) -> Option<u16> {
     (kind == CLOSE).then_some(u16::from_be_bytes([high, low]))
 }
 
-/// Can the roles that answer push updates to each chat-ws?
+/// Checks that each chat-ws process can be reached at the address where it receives updates.
 async fn deliveries(known: &RunningRoles) -> Option<Finding> {
     let courier = GrpcCourier::default();
     let mut good = Vec::new();
@@ -211,6 +223,7 @@ async fn deliveries(known: &RunningRoles) -> Option<Finding> {
             Err(error) => bad.push(format!("{address} ({error})")),
         }
     }
+
     if !bad.is_empty() {
         return Some(Finding::bad(
             "deliveries",

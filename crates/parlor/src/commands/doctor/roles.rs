@@ -1,4 +1,5 @@
-//! Are the roles that a world needs running, when each is a separate process? Roles write heartbeats to the store.
+//! Checks that the roles that a world needs are running, using the heartbeats that they write to
+//! the store.
 
 use super::Finding;
 use crate::running_worlds::ROLES_MAX;
@@ -9,9 +10,9 @@ use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;
 
-/// The role of a server in which everything runs.
+/// The name of the role of a server that runs everything in one process.
 const ALL: &str = "all";
-/// Most names listed in one line.
+/// The maximum number of names that are listed in one line.
 const NAMES_MAX: usize = 20;
 
 /// The current state of the roles that have sent heartbeats.
@@ -34,9 +35,10 @@ impl RunningRoles {
         self.records.iter().filter(is_up)
     }
 
-    /// Describes a role that is not up by when it was last heard from. A role that stops cleanly removes its record.
-    fn why(&self, is_it: impl Fn(&RoleRecord) -> bool) -> String {
-        let seen = self.records.iter().filter(|record| is_it(record));
+    /// Explains why a role is not up, from its last heartbeat. A role that stops cleanly removes
+    /// its record.
+    fn why_missing(&self, is_match: impl Fn(&RoleRecord) -> bool) -> String {
+        let seen = self.records.iter().filter(|record| is_match(record));
         let silent = seen.filter_map(|record| Some((self.now - record.seen_at?).num_seconds()));
         match silent.min() {
             Some(seconds) => format!("last heard of {seconds} s ago"),
@@ -53,41 +55,44 @@ pub(super) fn finding(known: &RunningRoles, world: &World, settings: &Settings) 
         (report.role == role || report.role == ALL) && report.worlds.contains(&world.name)
     };
     let mut missing = Vec::new();
-    let mut need = |name: &str, is_it: &dyn Fn(&RoleRecord) -> bool| {
-        if !known.up().any(is_it) {
-            missing.push(format!("{name} ({})", known.why(is_it)));
+    let mut require = |name: &str, is_match: &dyn Fn(&RoleRecord) -> bool| {
+        if !known.up().any(is_match) {
+            missing.push(format!("{name} ({})", known.why_missing(is_match)));
         }
     };
+
     let roles = ["gateway", "relay"].into_iter();
     for role in roles.chain(world.has_bots().then_some("directory")) {
-        need(role, &|record| serves(record, role));
+        require(role, &|record| serves(record, role));
     }
     if world.has_chat() {
         let apart = settings.characters_addr.as_ref().map(|_| "characters");
         for role in ["chat-ws", "mind", "dispatcher"].into_iter().chain(apart) {
-            need(role, &|record| serves(record, role));
+            require(role, &|record| serves(record, role));
         }
     } else if world.routing.inbox == InboxKind::Place {
         for place in &world.places {
             let name = format!("place {}", place.slug);
-            need(&name, &|record| {
+            require(&name, &|record| {
                 record.report.serves(&world.name, &place.slug)
             });
         }
     } else {
         for own in world.cast.iter().filter(|c| c.origin == Origin::World) {
             let name = format!("character {}", own.slug);
-            need(&name, &|record| {
+            require(&name, &|record| {
                 record.report.acts_for(&world.name, &own.slug)
             });
         }
     }
+
     if missing.is_empty() {
-        let of_it = known
+        let running = known
             .up()
             .filter(|record| record.report.worlds.contains(&world.name));
-        return Finding::good("roles", format!("{}: {} run", world.name, of_it.count()));
+        return Finding::good("roles", format!("{}: {} run", world.name, running.count()));
     }
+
     let mut names = missing[..missing.len().min(NAMES_MAX)].join(", ");
     if missing.len() > NAMES_MAX {
         names += &format!(" and {} more", missing.len() - NAMES_MAX);

@@ -1,4 +1,4 @@
-//! How large is the store, how long will its room last, what does it keep, and does anything hold it up?
+//! Checks the store's size and growth, its retention, and whether anything delays the live view.
 
 use super::Finding;
 use crate::commands::retention;
@@ -8,14 +8,14 @@ use parlor_ports::store::{LIVE_VIEW_PATIENCE, Store};
 use parlor_ports::store_size::StoreGrowth;
 
 const DAYS_LEFT_MIN: f64 = 7.0;
-/// A rate from a shorter time is shown, but fails no check.
+/// A growth rate that was measured over a shorter time is shown, but never fails the check.
 const TRUSTED_SPAN: TimeDelta = TimeDelta::hours(1);
 
 pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Finding> {
     if !store.keeps_lines() {
         return Vec::new();
     }
-    let look = async {
+    let checks = async {
         let growth = StoreGrowth::of(store.size().await?, &store.size_samples().await?, now);
         let mut findings = vec![size(&growth)];
         findings.extend(retention_findings(store, now).await?);
@@ -23,7 +23,8 @@ pub(super) async fn findings(store: &dyn Store, now: DateTime<Utc>) -> Vec<Findi
         findings.extend(delay.map(|delay| Finding::bad("live", delay.what, delay.remedy)));
         PortResult::Ok(findings)
     };
-    look.await
+    checks
+        .await
         .unwrap_or_else(|error| vec![Finding::bad("size", error, "check the store")])
 }
 

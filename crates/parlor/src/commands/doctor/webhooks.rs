@@ -1,4 +1,4 @@
-//! Do the webhooks receive their events?
+//! Checks that the webhooks receive their events.
 
 use super::Finding;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -6,7 +6,8 @@ use parlor_console::render::minute;
 use parlor_ports::store::Store;
 use parlor_ports::webhooks::WebhookBacklog;
 
-/// An event that has had this many tries has failed for more than a few seconds.
+/// After this many tries, an event has been failing for more than a few seconds, and the check
+/// fails.
 const TRIES_OF_FAILING: u32 = 4;
 /// Lost events fail the check for this long, and are only counted afterwards.
 const LOSS_FAILS_FOR: TimeDelta = TimeDelta::days(7);

@@ -1,4 +1,4 @@
-//! The people of a forecast, and what they do.
+//! Simulates the people of a forecast.
 
 use anyhow::Context;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -11,9 +11,9 @@ use parlor_ports::store::Store;
 use uuid::Uuid;
 
 /// The share of days on which a person looks after their companions.
-const VISITS: f64 = 0.7;
+const VISIT_CHANCE: f64 = 0.7;
 /// The chance that a visiting person sends an unhappy companion with strikes to meditate.
-const MEDITATES: f64 = 0.2;
+const MEDITATION_CHANCE: f64 = 0.2;
 
 /// People who signed up on the same day.
 pub(super) struct SimulatedPeople<'a> {
@@ -52,6 +52,7 @@ impl<'a> SimulatedPeople<'a> {
             // Nobody can sign in as one of them.
             let password = PasswordHash(String::new());
             store.create_account(&account, &password).await?;
+
             let dice = Dice::new(seed, id.0);
             let chosen = dice.roll("choice").pick(&world.cast).cloned();
             let chosen = chosen.context("the world has a cast")?;
@@ -63,6 +64,7 @@ impl<'a> SimulatedPeople<'a> {
             store.pay(id, coins, "welcome", now).await?;
             ids.push(id);
         }
+
         Ok(Self {
             store,
             world: &world.name,
@@ -78,17 +80,17 @@ impl<'a> SimulatedPeople<'a> {
         for owner in &self.ids {
             let day = Uuid::new_v5(&owner.0, now.to_rfc3339().as_bytes());
             let mut roll = Dice::new(self.seed, day).roll("visit");
-            if !roll.chance(VISITS) {
+            if !roll.chance(VISIT_CHANCE) {
                 continue;
             }
             self.store.owner_seen(self.world, *owner, now).await?;
             self.call_back(*owner, now, &mut roll).await?;
-            self.console(*owner, now, &mut roll).await?;
+            self.send_to_meditate(*owner, now, &mut roll).await?;
         }
         Ok(())
     }
 
-    /// One attempt for each runaway, the latest first, while there are coins.
+    /// Makes one attempt to call back each runaway, the latest first, until the coins run out.
     async fn call_back(
         &self,
         owner: AccountId,
@@ -98,17 +100,17 @@ impl<'a> SimulatedPeople<'a> {
         let Some(rule) = &self.rules.runaway else {
             return Ok(());
         };
-        for gone in self.store.runaways(self.world, owner).await? {
-            let call = rule.call(&gone.name, gone.difficulty, roll);
+        for runaway in self.store.runaways(self.world, owner).await? {
+            let call = rule.call(&runaway.name, runaway.difficulty, roll);
             let attempt = Attempt {
                 owner,
                 world: self.world.clone(),
-                companion: gone.id,
-                attempts: gone.attempts,
+                companion: runaway.id,
+                attempts: runaway.attempts,
                 price: call.price,
                 succeeds: call.succeeds,
                 difficulty: call.difficulty,
-                key: format!("{} {}", gone.id, now.timestamp()),
+                key: format!("{} {}", runaway.id, now.timestamp()),
                 text: call.text,
                 at: now,
             };
@@ -119,7 +121,7 @@ impl<'a> SimulatedPeople<'a> {
         Ok(())
     }
 
-    async fn console(
+    async fn send_to_meditate(
         &self,
         owner: AccountId,
         now: DateTime<Utc>,
@@ -128,18 +130,19 @@ impl<'a> SimulatedPeople<'a> {
         let Some(rule) = &self.rules.meditation else {
             return Ok(());
         };
-        if !roll.chance(MEDITATES) {
+        if !roll.chance(MEDITATION_CHANCE) {
             return Ok(());
         }
+
         let household = self.store.household(self.world, owner).await?;
         let companions = household.map_or_else(Vec::new, |household| household.companions);
-        let needs = |one: &&Companion| {
+        let needs_meditation = |one: &&Companion| {
             one.mood == Mood::Unhappy
                 && one.unhappy_count > 0
                 && one.activity == Activity::Available
         };
-        let needy = companions.iter().filter(needs);
-        if let Some(one) = needy.max_by_key(|one| one.unhappy_count) {
+        let candidates = companions.iter().filter(needs_meditation);
+        if let Some(one) = candidates.max_by_key(|one| one.unhappy_count) {
             let until = now + TimeDelta::hours(i64::from(rule.hours));
             self.store
                 .meditate(self.world, owner, one.id, Some(until), now)

@@ -7,12 +7,12 @@ use parlor_ports::store::Store;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// Rows that are read at a time.
+/// The number of rows read per query.
 const READ_AT_ONCE: u32 = 200;
-/// Most payments read per person.
+/// The maximum number of payments that are read per person.
 const PAYMENTS_MAX: u32 = 100_000;
 
-/// Sums over everybody.
+/// The totals of one month, summed over all people.
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 struct MonthlyFigures {
@@ -46,26 +46,29 @@ impl YearReport {
         people: &[AccountId],
         begun: DateTime<Utc>,
     ) -> anyhow::Result<Self> {
-        let mut all = Self {
+        let mut report = Self {
             people: people.len(),
             ..Self::default()
         };
         for person in people {
-            all.add_talks(store, world, *person).await?;
-            let first = all.add_notices(store, *person).await?;
+            report.add_talks(store, world, *person).await?;
+            let first = report.add_notices(store, *person).await?;
             let first = first.map(|first| (first - begun).num_days());
-            all.first_runaway_days.extend(first);
+            report.first_runaway_days.extend(first);
+
             for payment in store.payments(*person, PAYMENTS_MAX).await? {
-                let month = all.month(payment.made_at);
+                let month = report.month(payment.made_at);
                 month.coins_found += payment.coins.max(0);
                 month.coins_spent -= payment.coins.min(0);
             }
+
             let household = store.household(world, *person).await?;
-            all.companions_at_home += household.map_or(0, |home| home.companions.len());
-            all.companions_away += store.runaways(world, *person).await?.len();
+            report.companions_at_home += household.map_or(0, |home| home.companions.len());
+            report.companions_away += store.runaways(world, *person).await?.len();
         }
-        all.first_runaway_days.sort_unstable();
-        Ok(all)
+
+        report.first_runaway_days.sort_unstable();
+        Ok(report)
     }
 
     fn month(&mut self, at: DateTime<Utc>) -> &mut MonthlyFigures {
@@ -122,23 +125,26 @@ impl YearReport {
         }
     }
 
-    /// Prints the report. Every column but the second is an average per person.
+    /// Prints the report. The share of conflicts is a percentage, and the other figures are
+    /// averages per person.
     pub(super) fn print(&self) -> anyhow::Result<()> {
         say(&format!("Of {} people, on average:\n", self.people))?;
         say("month    talked  fell out  ran away  came back  coins found  coins spent")?;
-        let each = |sum: i64| sum as f64 / self.people.max(1) as f64;
+        let per_person = |sum: i64| sum as f64 / self.people.max(1) as f64;
+
         for (name, month) in &self.months {
             let conflicts =
                 100.0 * f64::from(month.conflicts) / f64::from(month.conversations.max(1));
             say(&format!(
                 "{name}  {:6.1}  {conflicts:6.0} %  {:8.2}  {:9.2}  {:11.0}  {:11.0}",
-                each(month.conversations.into()),
-                each(month.runaways.into()),
-                each(month.recovered.into()),
-                each(month.coins_found),
-                each(month.coins_spent),
+                per_person(month.conversations.into()),
+                per_person(month.runaways.into()),
+                per_person(month.recovered.into()),
+                per_person(month.coins_found),
+                per_person(month.coins_spent),
             ))?;
         }
+
         let week = self.first_runaway_days.iter().filter(|days| **days < 7);
         let week = week.count();
         let ever = self.first_runaway_days.len();

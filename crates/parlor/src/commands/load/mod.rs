@@ -60,7 +60,7 @@ pub(crate) struct LoadArgs {
     json: bool,
 }
 
-/// Load for this machine must not leave it through a proxy that the environment names.
+/// Bypasses the environment's proxy if the server is on this machine, so that the load stays local.
 fn client_for(base: &Url) -> reqwest::ClientBuilder {
     let client = Client::builder();
     if is_this_machine(base) {
@@ -81,22 +81,25 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
              you, add --yes-i-own-this"
         );
     }
+
     let client = client_for(&base)
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
     let readers = ReaderPool::connect(&base, args).await?;
+
     let started = Instant::now();
     let counters = start_all(&client, &base, args).await?;
     let patience = Duration::from_secs(args.patience);
     let ended = readers.until_over(&counters.started, patience).await;
+
     let report = counters.report(started.elapsed(), &readers.counters, ended);
     if args.json {
         say(&serde_json::to_string_pretty(&report)?)?;
     } else {
         report.print()?;
     }
-    Ok(ExitStatus::success_if(report.is_well()))
+    Ok(ExitStatus::success_if(report.is_success()))
 }
 
 /// Accepts only hosts that are certain to be this machine.
@@ -118,6 +121,7 @@ async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Resu
         pace.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Burst);
         pace
     });
+
     let mut counters = LoadCounters::default();
     let mut requests = JoinSet::new();
     for _ in 0..args.conversations {
@@ -125,6 +129,7 @@ async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Resu
             pace.tick().await;
         }
         let slot = at_once.clone().acquire_owned().await?;
+
         let mut request = client
             .post(url.clone())
             .header("idempotency-key", random_id().to_string())
@@ -134,13 +139,15 @@ async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Resu
         }
         requests.spawn(async move {
             let _slot = slot;
-            let asked = Instant::now();
-            (start_one(request).await, asked.elapsed())
+            let sent_at = Instant::now();
+            (start_one(request).await, sent_at.elapsed())
         });
+
         while let Some(done) = requests.try_join_next() {
             counters.count(done?);
         }
     }
+
     while let Some(done) = requests.join_next().await {
         counters.count(done?);
     }
@@ -159,6 +166,7 @@ async fn start_one(request: reqwest::RequestBuilder) -> Result<String, String> {
             error.to_string()
         }
     })?;
+
     let status = answer.status();
     let body: Value = answer.json().await.unwrap_or_default();
     match body["conversationId"].as_str() {
@@ -176,7 +184,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_this_machine_is_loaded_unasked() {
+    fn only_loopback_addresses_count_as_this_machine() {
         let here = |url: &str| is_this_machine(&url.parse().unwrap());
         for url in [
             "http://localhost:8000",

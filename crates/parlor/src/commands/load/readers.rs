@@ -16,17 +16,17 @@ use tokio::task::JoinSet;
 
 #[derive(Default)]
 pub(super) struct ReaderCounters {
-    /// Messages that the first reader saw of the whole world.
+    /// The number of messages that the first reader saw in the whole world.
     pub(super) messages: AtomicU64,
     /// Events seen by all readers combined.
     pub(super) events: AtomicU64,
     /// Readers whose stream ended early.
     pub(super) lost: AtomicU64,
-    /// Conversations that ended, as the first reader saw.
+    /// The ids of the conversations that the first reader saw end.
     ended: Mutex<HashSet<String>>,
 }
 
-/// Some readers, each with a connection of its own.
+/// The readers of a load test, each with its own connection.
 pub(super) struct ReaderPool {
     pub(super) counters: Arc<ReaderCounters>,
     changed: watch::Receiver<u64>,
@@ -40,6 +40,7 @@ impl ReaderPool {
         let counters = Arc::new(ReaderCounters::default());
         let (change, changed) = watch::channel(0);
         let mut readers = JoinSet::new();
+
         for n in 0..args.readers {
             let mut request = client
                 .get(base.join("/api/events")?)
@@ -57,6 +58,7 @@ impl ReaderPool {
             let first = (n == 0).then(|| change.clone());
             readers.spawn(read(answer, counters.clone(), first));
         }
+
         Ok(Self {
             counters,
             changed,
@@ -90,6 +92,7 @@ async fn read(
         let count = events.len() as u64;
         counters.events.fetch_add(count, Ordering::Relaxed);
         let Some(change) = &first else { continue };
+
         for event in events {
             if event.kind == "message" {
                 counters.messages.fetch_add(1, Ordering::Relaxed);
@@ -102,5 +105,6 @@ async fn read(
             }
         }
     }
+
     counters.lost.fetch_add(1, Ordering::Relaxed);
 }

@@ -84,8 +84,8 @@ impl LoadCounters {
 }
 
 impl LoadReport {
-    /// Nothing failed, and everything ended.
-    pub(super) fn is_well(&self) -> bool {
+    /// Whether no request failed, every conversation ended, and no reader lost its stream.
+    pub(super) fn is_success(&self) -> bool {
         self.failures.is_empty() && self.ended == self.started && self.readers_lost == 0
     }
 

@@ -1,5 +1,5 @@
-//! Keeps the first lines of a play from coming twice. A character avoids only what it remembers, but whoever reads a
-//! play sees all of it.
+//! Prevents repeats among the first lines of a play. A character only avoids the lines that it
+//! remembers, but the reader sees the whole transcript.
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
@@ -11,9 +11,11 @@ use parlor_workers::WorldRuntime;
 use std::sync::Arc;
 use uuid::Uuid;
 
-/// How many lines at the start of a play differ, as far as the dialects have words for it.
+/// How many lines at the start of a play are kept distinct, as long as the dialects have enough
+/// variety.
 const FRESH_LINES: usize = 24;
-/// How often a line is drawn again: first as an answer to what was said, then as one to nothing in particular.
+/// How often a repeated line is drawn again. After that, it is drawn as often again with the heard
+/// line cleared.
 const DRAWS: u8 = 12;
 
 /// The first lines of a play.
@@ -60,8 +62,8 @@ struct FreshDialect {
 }
 
 impl FreshDialect {
-    /// A line that has not been said; `None` if the dialect seems to have none.
-    async fn another(&self, prompt: &Prompt) -> PortResult<Option<Utterance>> {
+    /// Draws a line that has not been said yet. Returns `None` if every draw is a repeat.
+    async fn draw_again(&self, prompt: &Prompt) -> PortResult<Option<Utterance>> {
         let mut again = prompt.clone();
         for draw in 0..2 * DRAWS {
             again.dice = prompt
@@ -84,7 +86,7 @@ impl Dialect for FreshDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let mut line = self.inner.speak(prompt).await?;
         if !self.said.allows(&line.text) {
-            line = self.another(prompt).await?.unwrap_or(line);
+            line = self.draw_again(prompt).await?.unwrap_or(line);
         }
         self.said.add(&line.text);
         Ok(line)

@@ -1,4 +1,4 @@
-//! `parlor play --hours`: a whole world on a simulated clock.
+//! `parlor play --hours`: runs a whole world on a simulated clock.
 
 use super::{show, simulated_store};
 use crate::args::PlayArgs;
@@ -20,9 +20,9 @@ use std::sync::Arc;
 use std::time::Duration;
 use uuid::Uuid;
 
-/// Conversations that a character opens in an hour, in a world whose file does not say.
+/// How many conversations a character opens per hour, unless the world file or a flag sets it.
 const TALKS_PER_HOUR: f64 = 1.0;
-/// The bots of a play without `--hours`, and how long they post.
+/// The number of bots in a play without `--hours`, and how long they post.
 const FEW_BOTS: u32 = 6;
 const POSTING: Duration = Duration::from_secs(8 * 60);
 
@@ -33,7 +33,7 @@ pub(super) async fn run(
     hours: f64,
 ) -> anyhow::Result<ExitStatus> {
     let world = worlds::load_with_files(&args.world)?.world;
-    refuse_others(&world, args)?;
+    check_supported(&world, args)?;
     let seed = wiring::seed_of(&config.settings, &world);
     let pace = wiring::pace_of(&config.settings, &world);
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
@@ -80,7 +80,8 @@ pub(super) async fn run(
     .await
 }
 
-/// The world with a few of its bots, if it has any. They do not repost: in a transcript that is a line said twice.
+/// Adds a few bots to the world, if it has any. They do not repost, because a repost would look
+/// like a repeated line in the transcript.
 pub(super) fn with_few_bots(world: Arc<World>, seed: u64, key: Uuid) -> anyhow::Result<Arc<World>> {
     let engine = Engine::new(world.clone(), seed, Duration::ZERO)?;
     let Some(own) = engine.bots() else {
@@ -97,7 +98,7 @@ pub(super) fn with_few_bots(world: Arc<World>, seed: u64, key: Uuid) -> anyhow::
     Ok(with_bots(Arc::new(world), &rules, Dice::new(seed, key)))
 }
 
-/// Shows what the bots of a world post in their first minutes, while nobody talks.
+/// Shows what a world's bots post in their first minutes, with conversations switched off.
 pub(super) async fn first_posts(
     world: &Slug,
     key: Uuid,
@@ -132,8 +133,8 @@ async fn new_store() -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
     simulated_store(options).await
 }
 
-/// Refuses worlds whose characters do not simply talk to each other.
-fn refuse_others(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
+/// Refuses worlds and arguments that `--hours` can't simulate.
+fn check_supported(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
     let name = &world.name;
     if world.mechanics.contains_key("group") {
         bail!("the companions of '{name}' talk in runs: use `parlor forecast` to see their days");
@@ -149,7 +150,8 @@ fn refuse_others(world: &World, args: &PlayArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// How many bots there are, and how everybody opens conversations.
+/// Returns the number of bots and the rate of conversations, taken from the flags or else from the
+/// world.
 fn rules_of(engine: &Engine, args: &PlayArgs) -> Bots {
     let own = engine.bots().cloned().unwrap_or_else(|| Bots {
         count: 0,

@@ -1,4 +1,4 @@
-//! `parlor up`: a server with everything in it.
+//! `parlor up`: runs all roles in one process.
 
 pub(crate) mod split;
 mod supervisor;
@@ -30,7 +30,8 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     traces::install("parlor", &config.settings.bus)?;
     let listener = wiring::bind(config.settings.listen).await?;
     let address = listener.local_addr()?;
-    let purpose = ProcessKind {
+
+    let kind = ProcessKind {
         worlds: &args.worlds,
         sweeps: true,
         no_migrate: args.no_migrate,
@@ -38,32 +39,36 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         has_faults: args.faults,
         ..ProcessKind::default()
     };
-    let parts = wiring::assemble(config, purpose).await?;
+    let parts = wiring::assemble(config, kind).await?;
     let lifecycle = Lifecycle::new()?;
     let mut server = Server { parts, lifecycle };
+
     let starts = Starts::of(!args.no_start, args.keep_going);
     let from = server.parts.store.latest_change().await?;
     let roles = server.prepare_all_roles(address, args.bots, starts).await?;
     let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
-    // A recording is of one world.
+
+    // A recording covers only one world, so no others may be opened while recording.
     if args.record.is_none() {
         let opener = WorldOpener::new(&server, roles.clone());
         opener.reopen().await;
         bundled = Some(Arc::new(opener));
     }
-    let kept = kept_in_words(&server.parts).await;
+
+    let kept = describe_retention(&server.parts).await;
     banner(&server.parts, address, &config.keys()?, starts, kept)?;
     if !args.quiet {
         let printing = transcript(server.parts.store.clone(), from, server.shutdown());
         server.lifecycle.helper(printing);
     }
+
     server.start_all_roles(listener, &roles, bundled)?;
     server.finish().await?;
     Ok(ExitStatus::Success)
 }
 
 /// Describes the retention in force for the worlds that run. `None` if the store keeps no lines, or doesn't answer.
-async fn kept_in_words(parts: &ServerParts) -> Option<String> {
+async fn describe_retention(parts: &ServerParts) -> Option<String> {
     let store = &*parts.store;
     if !store.keeps_lines() {
         return None;
@@ -99,6 +104,7 @@ fn banner(
         redact(&parts.settings.bus),
         redact(&parts.settings.store)
     ))?;
+
     if let Some(kept) = kept {
         say(&format!("  keeps      {kept}"))?;
     }
@@ -111,6 +117,7 @@ fn banner(
             "  faults     {planned} planned; more by `parlor fault`, or at http://{address}/ops"
         ))?;
     }
+
     let words = models::in_words(&worlds, &parts.settings, keys);
     say(&format!("  dialects   {words}"))?;
     for spending in worlds
@@ -119,6 +126,7 @@ fn banner(
     {
         say(&format!("  spends     {spending}"))?;
     }
+
     let Some(world) = parts.worlds.first() else {
         return say("");
     };

@@ -1,5 +1,5 @@
-//! `parlor up --split`: each role as a process of its own, with their logs in one place. A role that
-//! ends is started again.
+//! `parlor up --split`: runs each role as a separate process, and collects their logs in one place.
+//! A role that exits is restarted.
 
 use super::supervisor::{self, RoleProcess};
 use crate::args::UpArgs;
@@ -48,7 +48,7 @@ pub(crate) fn usual_port(role: &str) -> u16 {
 }
 
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
-const APART_MAX: usize = 32;
+const SEPARATE_CAST_MAX: usize = 32;
 
 /// Runs all roles until stopped.
 pub(crate) async fn run(
@@ -56,21 +56,23 @@ pub(crate) async fn run(
     flags: &SettingsArgs,
     args: UpArgs,
 ) -> anyhow::Result<ExitStatus> {
-    let purpose = ProcessKind {
+    let kind = ProcessKind {
         worlds: &args.worlds,
         apart: true,
         no_migrate: args.no_migrate,
         ..ProcessKind::default()
     };
-    let parts = wiring::assemble(config, purpose).await?;
+    let parts = wiring::assemble(config, kind).await?;
     let settings = &parts.settings;
     let seed = parts.seeds.first().copied().unwrap_or_default();
+
     let program = std::env::current_exe().context("can't find the path of this program")?;
     let mut env = environment(settings, flags, &parts.worlds, seed);
     if config.connected_model().is_some() {
         // The roles read it from the data directory, with its key; the variable would hide both.
         env.retain(|(variable, _)| *variable != "PARLOR_LLM");
     }
+
     let (listen, _reserved) = reserve(settings.listen)?;
     let mut plans = RolePlan::all(&args, &parts.worlds);
     let places = parts.worlds.iter().flat_map(|world| &world.places);
@@ -84,6 +86,7 @@ pub(crate) async fn run(
         addresses.add(CHAT, settings.chat_addr.as_ref(), listen)?;
     }
     env.append(&mut addresses.env);
+
     let now = parts.clock.now();
     let mut spawner = RoleSpawner {
         program,
@@ -103,6 +106,7 @@ pub(crate) async fn run(
         .into_iter()
         .map(|plan| spawner.process(plan, now))
         .collect();
+
     let lifecycle = Lifecycle::new()?;
     let terminal = Terminal::stdout();
     say(&terminal.bold(&format!(
@@ -113,7 +117,7 @@ pub(crate) async fn run(
     let bus = redact(&settings.bus);
     let store = redact(&settings.store);
     say(&format!("  runs on    bus {bus} · store {store}"))?;
-    if let Some(kept) = super::kept_in_words(&parts).await {
+    if let Some(kept) = super::describe_retention(&parts).await {
         say(&format!("  keeps      {kept}"))?;
     }
     if let Some(notice) = settings.chain_notice() {
@@ -125,6 +129,7 @@ pub(crate) async fn run(
     }
     say("  try        kill one by hand and watch the others go on")?;
     say("")?;
+
     if !args.quiet {
         let from = parts.store.latest_change().await?;
         lifecycle.helper(transcript(
@@ -133,6 +138,7 @@ pub(crate) async fn run(
             lifecycle.shutdown.clone(),
         ));
     }
+
     let (newcomers, more) = mpsc::channel(parts.worlds.len().max(1));
     supervisor::supervise_roles(&lifecycle, roles, more, &parts.store, parts.clock.clone());
     if let Some(follower) = parts.follower {
@@ -140,7 +146,12 @@ pub(crate) async fn run(
     }
     let runner = parts.runner.clone();
     let clock = parts.clock.clone();
-    lifecycle.helper(async move { spawner.grow(&runner, &*clock, &args, newcomers).await });
+    lifecycle.helper(async move {
+        spawner
+            .spawn_for_newcomers(&runner, &*clock, &args, newcomers)
+            .await
+    });
+
     lifecycle.until_stopped().await;
     parts.bus.close().await;
     parts.store.close().await;
@@ -159,6 +170,7 @@ fn environment(
     let mut env = Vec::new();
     let mut set = |variable, value: &dyn Display| env.push((variable, value.to_string()));
     let lower_case = |variant: &dyn Debug| format!("{variant:?}").to_lowercase();
+
     set("PARLOR_BUS", &settings.bus);
     set(
         "PARLOR_BUS_PREFIX",
@@ -199,6 +211,7 @@ fn environment(
         "PARLOR_TUNING__STORE_CONNECTIONS",
         &tuning.store_connections,
     );
+
     if let Some(pace) = settings.pace {
         set("PARLOR_PACE", &pace);
     }
@@ -256,7 +269,7 @@ struct RoleSpawner {
     /// The gateway's requested address, and its actual one.
     requested: SocketAddr,
     gateway: SocketAddr,
-    /// Processes so far.
+    /// The index of the next process whose port follows the gateway's.
     started: u16,
     /// The ports of the roles that others connect to.
     taken: Vec<u16>,
@@ -274,6 +287,7 @@ impl RoleSpawner {
                 self.taken.push(own.port());
                 return own;
             }
+
             let mut at = address(self.requested, self.gateway, n);
             while at.port() != 0 && self.taken.contains(&at.port()) {
                 n = n.saturating_add(1);
@@ -282,6 +296,7 @@ impl RoleSpawner {
             self.started = n.saturating_add(1);
             at
         });
+
         let id = random_id();
         plan.args.insert(0, "run".to_owned());
         plan.args.extend([
@@ -302,7 +317,7 @@ impl RoleSpawner {
 
     /// Starts a process for a world's newcomers as soon as it has any. Ends when every world has one, or the
     /// receiver is gone.
-    async fn grow(
+    async fn spawn_for_newcomers(
         mut self,
         runner: &StepRunner,
         clock: &dyn Clock,
@@ -311,7 +326,7 @@ impl RoleSpawner {
     ) {
         let mut changes = runner.worlds().changes();
         let numbered = self.worlds.iter().zip(0..);
-        let mut alone: Vec<_> = numbered
+        let mut waiting: Vec<_> = numbered
             .filter(|(world, _)| !world.has_chat())
             // Where places have the inboxes, newcomers need no process.
             .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
@@ -319,16 +334,17 @@ impl RoleSpawner {
             .filter(|(world, _)| workers_of(args, world).is_none())
             .map(|(world, n)| (world.name.clone(), n))
             .collect();
-        while !alone.is_empty() {
-            let grown = changes.borrow_and_update().clone();
-            let came = |name: &Slug| {
-                let world = grown.iter().find(|world| world.name == *name)?;
+
+        while !waiting.is_empty() {
+            let current = changes.borrow_and_update().clone();
+            let with_newcomers = |name: &Slug| {
+                let world = current.iter().find(|world| world.name == *name)?;
                 let mut cast = world.cast.iter();
                 cast.any(|c| c.origin == Origin::Catalogue)
                     .then(|| world.clone())
             };
-            for (world, n) in alone.extract_if(.., |(name, _)| came(name).is_some()) {
-                let (Some(world), Some(file)) = (came(&world), args.worlds.get(n)) else {
+            for (world, n) in waiting.extract_if(.., |(name, _)| with_newcomers(name).is_some()) {
+                let (Some(world), Some(file)) = (with_newcomers(&world), args.worlds.get(n)) else {
                     continue;
                 };
                 let process = self.process(RolePlan::newcomers(&world, n, file), clock.now());
@@ -336,6 +352,7 @@ impl RoleSpawner {
                     return;
                 }
             }
+
             tokio::select! {
                 () = newcomers.closed() => return,
                 changed = changes.changed() => if changed.is_err() { return },
@@ -350,7 +367,7 @@ struct RolePlan {
     /// The name shown to people.
     name: String,
     role: &'static str,
-    /// The characters that it acts for. Empty means nobody, or all.
+    /// The characters that it acts for. Empty if it acts for none, or for the whole cast.
     characters: Vec<String>,
     /// The index of the world that it serves, or `None` for all.
     world: Option<usize>,
@@ -362,7 +379,8 @@ struct RolePlan {
 }
 
 impl RolePlan {
-    /// The gateway first: its port is the one that people know.
+    /// Plans the roles of these worlds. The gateway comes first, so that it gets the configured
+    /// port.
     fn all(args: &UpArgs, worlds: &[Arc<World>]) -> Vec<Self> {
         let mut plans = vec![Self::of_all("gateway", args), Self::of_all("relay", args)];
         if !args.no_start {
@@ -378,6 +396,7 @@ impl RolePlan {
         if worlds.iter().any(|world| world.has_chat()) {
             plans.extend(["mind", "dispatcher"].map(|role| Self::of_all(role, args)));
         }
+
         for (n, (world, file)) in worlds.iter().zip(&args.worlds).enumerate() {
             if world.has_chat() {
                 continue;
@@ -414,7 +433,8 @@ impl RolePlan {
             .map(move |share| Self::of_world("bot", n, file, &["--count", &share.to_string()]))
     }
 
-    /// Acts for all newcomers of a world: there may be thousands, who come and go.
+    /// One process for all newcomers of a world, because there may be thousands, and they come and
+    /// go.
     fn newcomers(world: &World, n: usize, file: &str) -> Self {
         Self {
             name: format!("{}-catalogue", world.name),
@@ -478,7 +498,7 @@ fn workers_of(args: &UpArgs, world: &World) -> Option<u32> {
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     match with_inboxes(world).count() {
         0 => None,
-        1..=APART_MAX => args.workers,
+        1..=SEPARATE_CAST_MAX => args.workers,
         _ => args.workers.or(u32::try_from(processors.min(8)).ok()),
     }
 }

@@ -17,13 +17,14 @@ use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
-/// Pause before a role that ended is started again; doubled each time it ends soon after.
+/// The pause before a role that exited is restarted. It doubles each time the role exits soon after
+/// starting.
 const RESTART_AFTER: Duration = Duration::from_millis(500);
-/// Longest such pause.
+/// The longest pause before a restart.
 const RESTART_AFTER_MAX: Duration = Duration::from_secs(15);
-/// A role that lived this long is not failing over and over.
+/// If a role ran for this long, the pause is reset.
 const STABLE_AFTER: Duration = Duration::from_secs(10);
-/// How long a role may take to end.
+/// How long a role may take to stop before it is killed.
 const STOP_WITHIN: Duration = Duration::from_secs(10);
 /// The timeout for best-effort reports to the store.
 const REPORT_WITHIN: Duration = Duration::from_secs(1);
@@ -97,6 +98,7 @@ impl Supervisor {
                 _ = tick.tick() => self.poll_desired_states().await,
             }
         }
+
         let ids: Vec<_> = self.roles.into_iter().map(|(id, _)| id).collect();
         report_end(self.store.forget_roles(&ids)).await;
     }
@@ -126,12 +128,13 @@ async fn supervise(
     shutdown: CancellationToken,
 ) {
     let mut pause = RESTART_AFTER;
-    while until(&mut desired, DesiredState::Running, &shutdown).await {
+    while wait_for_state(&mut desired, DesiredState::Running, &shutdown).await {
         let started = std::time::Instant::now();
         let ended = match role.spawn() {
             Ok(child) => role.watch(child, &mut desired, &shutdown).await,
             Err(error) => format!("can't be started: {error}"),
         };
+
         // A role that crashed could not report its own departure.
         report_end(store.leave(role.id)).await;
         if shutdown.is_cancelled() {
@@ -145,11 +148,12 @@ async fn supervise(
         if !role.restart {
             role.note(&format!("{ended}; it stays down (--no-restart)"));
             // Stopping and starting it brings it back.
-            if until(&mut desired, DesiredState::Stopped, &shutdown).await {
+            if wait_for_state(&mut desired, DesiredState::Stopped, &shutdown).await {
                 continue;
             }
             return;
         }
+
         if started.elapsed() > STABLE_AFTER {
             pause = RESTART_AFTER;
         }
@@ -163,7 +167,7 @@ async fn supervise(
 }
 
 /// Waits until `what` is the desired state. Returns false if shutdown comes first.
-async fn until(
+async fn wait_for_state(
     desired: &mut watch::Receiver<DesiredState>,
     what: DesiredState,
     shutdown: &CancellationToken,
@@ -213,11 +217,13 @@ impl RoleProcess {
         }
         let pid = child.id().unwrap_or_default();
         self.note(&format!("started as process {pid}"));
+
         tokio::select! {
             status = child.wait() => return describe(&status),
             // Either this role is to be stopped (true), or everything is shutting down (false).
-            _ = until(desired, DesiredState::Stopped, shutdown) => {}
+            _ = wait_for_state(desired, DesiredState::Stopped, shutdown) => {}
         }
+
         drop(stdin);
         match tokio::time::timeout(STOP_WITHIN, child.wait()).await {
             Ok(status) => describe(&status),

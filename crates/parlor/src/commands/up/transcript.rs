@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// How often the transcript looks for lines of other processes.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+/// How often the store is polled for lines that other processes wrote.
+const POLL_EVERY: Duration = Duration::from_millis(100);
 
-/// Changes read in one go.
+/// The maximum number of changes read per query.
 const CHANGES_MAX: u32 = 256;
 
 /// Prints what happens, as it happens.
@@ -35,10 +35,11 @@ pub(crate) async fn transcript(
             Ok(_) => {}
             Err(error) => tracing::warn!(%error, "the transcript can't be read, trying again"),
         }
+
         tokio::select! {
             () = shutdown.cancelled() => return,
             changed = commits.changed() => if changed.is_err() { return },
-            () = tokio::time::sleep(LOOK_EVERY) => {}
+            () = tokio::time::sleep(POLL_EVERY) => {}
         }
     }
 }

@@ -14,15 +14,15 @@ use std::path::{Component, Path};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
 
-/// Largest bundle, packed.
+/// The maximum size of a packed bundle.
 pub(super) const BUNDLE_BYTES_MAX: u64 = 1 << 30;
-/// Largest total size of a bundle, unpacked.
+/// The maximum total size of a bundle, unpacked.
 const UNPACKED_BYTES_MAX: usize = 1 << 30;
-/// Largest world file or file that it names, unpacked.
+/// The maximum size of the world file, and of each file that it names, unpacked.
 const FILE_BYTES_MAX: usize = 64 << 20;
 /// Maximum compression ratio of a file.
 const RATIO_MAX: u64 = 1_000;
-/// Most files that a world names.
+/// The maximum number of files that a world names.
 const FILES_MAX: usize = 10_000;
 const WORLD: &str = "world.toml";
 /// The settings file that this program reads from its working directory.
@@ -61,6 +61,7 @@ impl WorldBundle {
             zip.write_all(bytes)?;
             Ok(())
         };
+
         put(WORLD, self.text.as_bytes())?;
         for (path, bytes) in &self.files {
             put(&format!("{FILES}{path}"), bytes)?;
@@ -81,13 +82,14 @@ impl WorldBundle {
     /// Fails if the bytes are not a bundle, or hold entries or sizes that no world needs.
     pub(super) fn read(bytes: &[u8]) -> anyhow::Result<Self> {
         let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is not a packed world")?;
-        let most = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
-        if zip.len() > most {
-            bail!("it has more than {most} files");
+        let entries_max = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
+        if zip.len() > entries_max {
+            bail!("it has more than {entries_max} files");
         }
         if zip.has_duplicate_names() {
             bail!("it has two files of the same name");
         }
+
         let mut bundle = Self::default();
         let mut text = None;
         let mut left = UNPACKED_BYTES_MAX;
@@ -96,18 +98,20 @@ impl WorldBundle {
             if file.is_dir() {
                 continue;
             }
+
             let name = file
                 .name()
                 .context("a name in it is not text")?
                 .into_owned();
             let shown: String = name.chars().filter(|c| !c.is_control()).take(100).collect();
-            let place = BundleEntry::of(&name)
+            let entry = BundleEntry::of(&name)
                 .filter(|_| file.is_file())
                 .with_context(|| format!("'{shown}' does not belong in a packed world"))?;
+
             if file.size() / RATIO_MAX > file.compressed_size() {
                 bail!("'{shown}' is packed more than {RATIO_MAX} to 1");
             }
-            let max = place.bytes_max().min(left);
+            let max = entry.bytes_max().min(left);
             let mut unpacked = Vec::new();
             file.by_ref()
                 .take(max as u64 + 1)
@@ -117,7 +121,8 @@ impl WorldBundle {
                 bail!("'{shown}' is larger than {} MiB", max >> 20);
             }
             left -= unpacked.len();
-            match place {
+
+            match entry {
                 BundleEntry::World => text = Some(unpacked),
                 BundleEntry::File(path) => {
                     bundle.files.insert(path, unpacked);
@@ -130,6 +135,7 @@ impl WorldBundle {
                 }
             }
         }
+
         let text =
             text.with_context(|| format!("it is not a packed world: it has no '{WORLD}'"))?;
         bundle.text =
@@ -225,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bundle_survives_and_is_the_same_each_time() {
+    fn a_bundle_round_trips_and_always_packs_to_the_same_bytes() {
         let bundle = bundle();
         let bytes = packed(&bundle);
         assert_eq!(bytes, packed(&bundle));
@@ -233,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_lead_elsewhere_are_refused() {
+    fn unsafe_paths_are_refused() {
         for name in [
             "files/../../evil",
             "files//etc/passwd",
@@ -251,14 +257,14 @@ mod tests {
         ] {
             let bytes = zip_of(&[("world.toml", b""), (name, b"x")]);
             let refused = WorldBundle::read(&bytes).map(|bundle| bundle.files);
-            // A trailing slash makes a directory, which is passed over.
+            // A trailing slash makes a directory, which is skipped.
             let harmless = name.ends_with('/') && refused.as_ref().is_ok_and(BTreeMap::is_empty);
             assert!(refused.is_err() || harmless, "{name}: {refused:?}");
         }
     }
 
     #[test]
-    fn what_unpacks_to_far_more_than_it_is_is_refused() {
+    fn a_zip_bomb_is_refused() {
         let zeros = vec![0; FILE_BYTES_MAX + 1];
         let bomb = zip_of(&[("world.toml", b""), ("files/zeros", &zeros)]);
         let error = WorldBundle::read(&bomb).unwrap_err().to_string();

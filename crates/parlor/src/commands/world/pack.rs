@@ -26,6 +26,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
              called parlor.toml"
         );
     }
+
     let mut bundle = WorldBundle {
         text: source.text,
         files: source.files,
@@ -39,6 +40,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
         store.close().await;
         packed = filled?;
     }
+
     let path = match &args.out {
         Some(path) => path.clone(),
         None => PathBuf::from(format!("{}.world.zip", world.name)),
@@ -46,6 +48,7 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     let file = create(&path, args.force)?;
     let written = bundle.write(BufWriter::new(file));
     written.with_context(|| unwritable(&path))?;
+
     say(&format!(
         "{} is in {}: the world file, {} files that it names, {} characters of the catalogue{packed}",
         world.title,
@@ -94,6 +97,7 @@ async fn add_catalogue(
     // Public characters come first and keep their names; people's own may have the same ones.
     listed.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
     let mut taken = world.taken_names();
+
     for listed in listed {
         if listed.owner.is_some() && !with_peoples {
             packed.left_out += 1;
@@ -104,6 +108,7 @@ async fn add_catalogue(
             continue;
         };
         let picture = store.kept_picture(&world.name, &listed.slug).await?;
+
         let own = Character::new(listed.address.clone(), listed.name.clone());
         let (character, card) = if listed.owner.is_none() {
             (own, kept.card)
@@ -118,6 +123,7 @@ async fn add_catalogue(
             let card = card.for_everybody().called(&character.name);
             (character, card.to_v3_json())
         };
+
         taken.add(world, &character);
         let card = card.into_bytes();
         let kept = BundledCharacter { card, picture };

@@ -29,6 +29,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
     let context = || format!("'{shown}' can't be imported");
     let bundle = WorldBundle::read(&bytes).with_context(context)?;
     drop(bytes);
+
     let (world, named) = worlds::load_from("world.toml", &bundle.text, &bundle.files)?;
     if let Some(path) = bundle.files.keys().find(|path| !named.contains(*path)) {
         bail!(
@@ -37,15 +38,17 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
         );
     }
     let cards = cards(&bundle.catalogue).with_context(context)?;
+
     let file = write(args, &world, &bundle)?;
-    let mut ended = ExitStatus::Success;
+
+    let mut status = ExitStatus::Success;
     let mut imported = 0;
     if !args.no_catalogue && !cards.is_empty() {
         let store = open_store(config).await?;
-        let there = store.catalogue(&world.name).await?;
+        let existing = store.catalogue(&world.name).await?;
         let mut importer = CardImporter::new(&*store, &world);
         for (slug, card) in cards {
-            if is_in_catalogue(&*store, &world, &there, slug, &card).await? {
+            if is_in_catalogue(&*store, &world, &existing, slug, &card).await? {
                 imported += 1;
                 continue;
             }
@@ -53,19 +56,20 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
                 Ok(()) => imported += 1,
                 Err(error) => {
                     eprintln!("parlor: '{slug}' was not added to the catalogue: {error:#}");
-                    ended = ExitStatus::FoundProblems;
+                    status = ExitStatus::FoundProblems;
                 }
             }
         }
         store.close().await;
     }
+
     say(&format!(
         "{} is in {}, {imported} characters are in its catalogue: parlor up {}",
         world.title,
         file.parent().unwrap_or(Path::new(".")).display(),
         file.display()
     ))?;
-    Ok(ended)
+    Ok(status)
 }
 
 /// The cards of a catalogue, with their pictures.
@@ -84,11 +88,11 @@ fn cards(catalogue: &BTreeMap<Slug, BundledCharacter>) -> anyhow::Result<Vec<(&S
 async fn is_in_catalogue(
     store: &dyn Store,
     world: &World,
-    there: &[CatalogueListing],
+    existing: &[CatalogueListing],
     slug: &Slug,
     card: &Card,
 ) -> anyhow::Result<bool> {
-    for listed in there.iter().filter(|listed| listed.address == *slug) {
+    for listed in existing.iter().filter(|listed| listed.address == *slug) {
         let kept = store.kept_card(&world.name, &listed.slug).await?;
         if kept.is_some_and(|kept| kept.card == card.to_v3_json()) {
             let picture = store.kept_picture(&world.name, &listed.slug).await?;
@@ -121,6 +125,7 @@ async fn import(
         }
         _ => error.into(),
     })?;
+
     if imported.address != *slug {
         eprintln!(
             "note: {} has the slug '{}' here: somebody else has '{slug}'",
@@ -141,13 +146,15 @@ fn write(args: &WorldImportArgs, world: &World, bundle: &WorldBundle) -> anyhow:
     for (path, bytes) in &bundle.files {
         files.push((dir.join(path), bytes));
     }
-    let there = files.iter().find(|(path, _)| path.exists());
-    if let (Some((path, _)), false) = (there, args.force) {
+
+    let existing = files.iter().find(|(path, _)| path.exists());
+    if let (Some((path, _)), false) = (existing, args.force) {
         bail!(
             "'{}' is there already: choose another --dir, or replace it with --force",
             path.display()
         );
     }
+
     for (path, bytes) in files {
         let context = || unwritable(&path);
         if let Some(parent) = path.parent() {
