@@ -44,8 +44,8 @@ pub(crate) struct UpArgs {
     /// Start each role as a separate process (needs a shared bus and store)
     #[arg(long)]
     pub(crate) split: bool,
-    /// With --split: start N processes that each act for the whole cast, instead of one for each character.
-    /// Default for a cast of more than 32: one for each processor, up to 8
+    /// With --split: start N processes that each act for the whole cast, instead of one process for
+    /// each character. A cast of more than 32 gets one for each processor by default, up to 8
     #[arg(long, requires = "split", value_name = "N", value_parser = clap::value_parser!(u32).range(1..=64))]
     pub(crate) workers: Option<u32>,
     /// With --split: don't restart a role that has ended
@@ -67,7 +67,8 @@ pub(crate) struct UpArgs {
     /// again without any model
     #[arg(long, value_name = "FILE", conflicts_with = "split")]
     pub(crate) record: Option<PathBuf>,
-    /// Allow faults to be switched on, for teaching: by `parlor fault`, on the page /ops, by [[faults]] in a world file
+    /// For teaching: allow faults to be switched on with `parlor fault`, on the page /ops, or with
+    /// [[faults]] in a world file
     #[arg(long, conflicts_with = "split")]
     pub(crate) faults: bool,
     /// Refuse to start when the store's schema is not up to date, instead of migrating it
@@ -77,14 +78,14 @@ pub(crate) struct UpArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct RunArgs {
-    /// Which role; or, as in the deployments, the name of a place, a character or a dialect of bots
+    /// The role to run, or the name of a place, a character or a dialect of bots
     #[arg(value_parser = RoleOrMember)]
     pub(crate) role: String,
     /// World files, or names of bundled worlds
     #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
     pub(crate) worlds: Vec<String>,
-    /// For a character or a place: which one (slug or name); by default the whole cast, or all places. For a
-    /// bot: its name; by default it names itself
+    /// The character or place to serve, by slug or name (default: the whole cast, or all places).
+    /// For a bot: its name (default: a generated one)
     #[arg(long = "name", value_name = "NAME")]
     pub(crate) names: Vec<String>,
     /// For bots: how many. Default: as many as are named, or one
@@ -93,8 +94,8 @@ pub(crate) struct RunArgs {
     /// For bots: their dialect, a name under [dialects] of the world. Default: that of the world's bots
     #[arg(long, value_name = "DIALECT")]
     pub(crate) dialect: Option<String>,
-    /// For a character: act for those who have joined the world from its catalogue, and for whoever
-    /// joins
+    /// For the role character: act for all characters of the world's catalogue, including those
+    /// added later
     #[arg(long, conflicts_with = "names")]
     pub(crate) newcomers: bool,
     /// Refuse to start when the store's schema is not up to date, instead of migrating it
@@ -148,10 +149,10 @@ pub(crate) struct PlayArgs {
     /// A world file, or the name of a bundled world
     #[arg(default_value = "friends")]
     pub(crate) world: String,
-    /// Who begins (slug or name)
+    /// The character who begins (slug or name)
     #[arg(long)]
     pub(crate) from: Option<String>,
-    /// With whom (slug or name)
+    /// The character who is spoken to (slug or name)
     #[arg(long)]
     pub(crate) to: Option<String>,
     /// The topic
@@ -178,7 +179,8 @@ pub(crate) struct TimeLapseArgs {
     #[arg(long, value_name = "HOURS", value_parser = number_up_to::<8_760>,
         conflicts_with_all = ["from", "to", "topic", "message", "record"])]
     pub(crate) hours: Option<f64>,
-    /// With --hours: how often a character who is free opens a conversation. Default: as the world's bots do, else 1
+    /// With --hours: how many conversations an idle character opens per hour. Default: the rate of
+    /// the world's bots, or else 1
     #[arg(long, requires = "hours", value_name = "N", value_parser = number_up_to::<3_600>)]
     pub(crate) talks_per_hour: Option<f64>,
     /// With --hours, in a world with bots: how many. Default: as in the world file

@@ -84,7 +84,7 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor watch\n  parlor watch --world friends --format jsonl | jq .text"
     )]
     Watch(commands::watch::WatchArgs),
-    /// Show what is happening on a running server: inboxes, who is there, conversations, roles
+    /// Show a running server's inboxes, characters, conversations and roles
     #[command(
         after_help = "Examples:\n  parlor top\n  parlor top http://staging:8000 --world chatter\n\nPress ? for the keys."
     )]
@@ -121,7 +121,7 @@ pub(crate) enum Command {
     /// Show what is kept and what is about to be deleted, or confirm a shorter retention
     #[command(after_help = "Examples:\n  parlor retention\n  parlor retention --confirm")]
     Retention(commands::retention::RetentionArgs),
-    /// Move old months of the worlds' own life into compressed JSON Lines, or put one back
+    /// Move old months of history into compressed JSON Lines, or restore one
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"
     )]

@@ -58,7 +58,8 @@ pub(crate) enum AccountCommand {
         #[arg(long)]
         undo: bool,
     },
-    /// Set a new password, the first line of standard input, and sign the person out everywhere
+    /// Set a new password, read from the first line of standard input, and sign the person out
+    /// everywhere
     Password {
         /// The account's username
         username: String,

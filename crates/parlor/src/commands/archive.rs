@@ -37,7 +37,7 @@ pub(crate) struct ArchiveArgs {
     /// Where the files go
     #[arg(long, value_name = "DIR", default_value = ".")]
     dir: PathBuf,
-    /// Put an archive back; what is in the store stays as it is
+    /// Restore an archive; items that are already in the store are not changed
     #[arg(long, value_name = "FILE")]
     restore: Option<PathBuf>,
 }

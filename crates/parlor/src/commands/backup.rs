@@ -30,7 +30,7 @@ pub(crate) struct RestoreArgs {
     /// The backup
     #[arg(required_unless_present = "rouse")]
     file: Option<PathBuf>,
-    /// Only resume conversations, after a restore by other means
+    /// Only resume the conversations, after the store was restored with other tools
     #[arg(long, conflicts_with_all = ["file", "replace"])]
     rouse: bool,
     /// World files whose conversations to resume; bundled worlds and NAME.toml in this directory are found anyway

@@ -16,7 +16,8 @@ const OFF: &str = "off";
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct FaultArgs {
-    /// delay, double, reorder, lose, cut, disk-full, slow or broker-away; `off` ends one, or all; leave it out to list them
+    /// The fault: delay, double, reorder, lose, cut, disk-full, slow or broker-away. `off` ends all
+    /// faults, and `off FAULT` ends one. Without an argument, the faults are listed
     #[arg(value_name = "FAULT", num_args = 0..=2)]
     words: Vec<String>,
     /// How long it lasts [default: 30s]

@@ -42,14 +42,14 @@ pub(crate) struct GenerateArgs {
     /// At most this many people, in the order of their ids
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     users: Option<u64>,
-    /// Only this share of the people: always the same ones, and more of them with a larger share
+    /// Only this percentage of the people. The same people are chosen each time, and a larger
+    /// percentage includes them
     #[arg(long, value_name = "PERCENT", default_value_t = 100.0, value_parser = percent)]
     percent: f64,
     /// Only the companions of the person with this username
     #[arg(long, value_name = "USERNAME", conflicts_with_all = ["users", "percent", "resume"])]
     account: Option<String>,
-    /// Let this companion of the person (its name, or id) run away, whatever the dice say: for tests and
-    /// demonstrations
+    /// Force this companion (name or id) to run away, for tests and demonstrations
     #[arg(long, value_name = "COMPANION", requires = "account")]
     runaway: Option<String>,
     /// Write nothing, only report what would be written

@@ -22,7 +22,7 @@ const EXPIRES_DAYS_MAX: i64 = 36_500;
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum KeyCommand {
-    /// Create a key and print it, only this once: it is not stored
+    /// Create a key and print it; it can't be shown again
     #[command(
         after_help = "Examples:\n  parlor key create --name 'Open WebUI'\n  parlor key create --world teahouse --expires 30d"
     )]
@@ -53,7 +53,7 @@ pub(crate) struct KeyCreateArgs {
     /// How long it is valid: 12h, 30d, 8w, .. [default: never]
     #[arg(long, value_name = "TIME", value_parser = lifetime)]
     expires: Option<TimeDelta>,
-    /// For your backend: the key can sign people in (POST /api/tokens)
+    /// Allow the key to sign people in from your backend (POST /api/tokens)
     #[arg(long, conflicts_with = "worlds")]
     people: bool,
     /// Print as JSON

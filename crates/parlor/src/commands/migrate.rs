@@ -16,7 +16,7 @@ pub(crate) struct MigrateArgs {
     /// Change nothing, and fail if a migration is pending
     #[arg(long)]
     check: bool,
-    /// Take the worlds' queues and topics over from another store, which is gone for good
+    /// Take over the worlds' queues and topics from another store that no longer exists
     #[arg(long, conflicts_with = "check")]
     take_over: bool,
 }

@@ -21,7 +21,7 @@ pub(crate) struct SeedArgs {
     /// A world file, or the name of a bundled world
     #[arg(default_value = "chatlings")]
     world: String,
-    /// How many people; always the same ones, and those who exist already stay as they are
+    /// How many people to create. They are the same each time, and existing ones are not changed
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     users: u64,
     /// How many companions each person gets

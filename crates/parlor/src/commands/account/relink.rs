@@ -17,7 +17,8 @@ pub(crate) struct RelinkArgs {
     /// The new address [default: the setting `issuer.url`]
     #[arg(long, value_name = "URL")]
     to: Option<String>,
-    /// Link nothing, undo an earlier link, and stop the warnings about this address; no account is deleted
+    /// Undo an earlier link and stop the warnings about this address, instead of linking; no
+    /// account is deleted
     #[arg(long, conflicts_with = "to")]
     forget: bool,
 }

@@ -82,7 +82,7 @@ pub(crate) struct ListArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct RemoveArgs {
-    /// Who: a slug or a name, as the list shows them
+    /// The character's slug or name, as the list shows them
     #[arg(value_name = "SLUG")]
     who: String,
     /// The world: a world file, or a world's name
@@ -92,7 +92,7 @@ pub(crate) struct RemoveArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct CardExportArgs {
-    /// Who: a slug or a name of the cast or the catalogue; or a card file
+    /// The slug or name of a character in the cast or the catalogue, or a card file
     #[arg(value_name = "SLUG")]
     who: String,
     /// The character's world: a world file, or the name of a bundled world

@@ -83,7 +83,7 @@ pub(crate) struct LearningArgs {
     /// that is written without spaces]
     #[arg(long, value_parser = clap::value_parser!(u8).range(1..=4))]
     order: Option<u8>,
-    /// Only what this person says, by the name in the export
+    /// Use only this person's messages, by their name in the export
     #[arg(long, value_name = "NAME")]
     who: Option<String>,
     /// Replace the file if it exists
@@ -101,10 +101,10 @@ impl LearningArgs {
 pub(crate) struct TryArgs {
     /// The dialect's file
     file: PathBuf,
-    /// Its kind [default: what the file looks like]
+    /// The kind of dialect [default: detected from the file]
     #[arg(long, value_enum)]
     kind: Option<TryKind>,
-    /// For replay: whose lines
+    /// For a replay dialect: use only this person's lines
     #[arg(long, value_name = "NAME")]
     who: Option<String>,
     /// A line to answer repeatedly; without it two people talk

@@ -33,8 +33,8 @@ pub(crate) struct WorldExportArgs {
     /// Leave out the characters of the catalogue
     #[arg(long)]
     no_catalogue: bool,
-    /// Also pack the characters that people made for themselves, private ones as well: without their owners' ids, and
-    /// for everybody to meet where the file is imported
+    /// Also pack the characters that people made for themselves, including private ones. Their
+    /// owners' ids are removed, and they become public where the file is imported
     #[arg(long, conflicts_with = "no_catalogue")]
     with_peoples_characters: bool,
     /// Replace the file if it exists
@@ -44,7 +44,7 @@ pub(crate) struct WorldExportArgs {
 
 #[derive(Debug, Args)]
 pub(crate) struct WorldImportArgs {
-    /// What `parlor world export` wrote
+    /// A file written by `parlor world export`
     file: PathBuf,
     /// Create the world's directory here
     #[arg(long, value_name = "DIR", default_value = ".")]
