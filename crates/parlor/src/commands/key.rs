@@ -9,6 +9,7 @@ use clap::Subcommand;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute, timestamp};
+use parlor_model::duration::parse_seconds;
 use parlor_model::{Clock, Slug, SystemClock};
 use parlor_ports::keys::{ApiKey, KEY_BYTES, KEY_NAME_CHARS_MAX, KEYS_MAX, KeyRecord};
 use parlor_ports::store::Store;
@@ -198,19 +199,17 @@ async fn revoke(store: &dyn Store, text: &str) -> anyhow::Result<()> {
 
 /// Parses a lifetime such as `12h`, `30d` or `8w`.
 pub(super) fn lifetime(text: &str) -> Result<TimeDelta, String> {
-    let wrong = || format!("'{text}' is not a duration: write a number and s, m, h, d or w (30d)");
-    let number = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
-    let count: i64 = number.parse().map_err(|_| wrong())?;
-    let seconds = match &text[number.len()..] {
-        "s" => 1,
-        "m" => 60,
-        "h" => 3_600,
-        "d" => 86_400,
-        "w" => 7 * 86_400,
-        _ => return Err(wrong()),
+    let seconds = match text.strip_suffix('w') {
+        Some(weeks) => parse_seconds(&format!("{weeks}d"), &["d"]).map(|seconds| seconds * 7.0),
+        None => parse_seconds(text, &["s", "m", "h", "d"]),
     };
-    let life = count.checked_mul(seconds).and_then(TimeDelta::try_seconds);
-    life.filter(|life| (TimeDelta::seconds(1)..=TimeDelta::days(EXPIRES_DAYS_MAX)).contains(life))
+    let seconds = seconds.ok_or_else(|| {
+        format!("'{text}' is not a duration: write a number and s, m, h, d or w (30d)")
+    })?;
+
+    let allowed = TimeDelta::seconds(1)..=TimeDelta::days(EXPIRES_DAYS_MAX);
+    TimeDelta::try_seconds(seconds.round() as i64)
+        .filter(|lifetime| allowed.contains(lifetime))
         .ok_or_else(|| format!("'{text}' is too short or too long: use 1s to {EXPIRES_DAYS_MAX}d"))
 }
 
@@ -223,6 +222,7 @@ mod tests {
         assert_eq!(lifetime("30d"), Ok(TimeDelta::days(30)));
         assert_eq!(lifetime("2w"), Ok(TimeDelta::days(14)));
         assert_eq!(lifetime("90s"), Ok(TimeDelta::seconds(90)));
+        assert_eq!(lifetime("1.5h"), Ok(TimeDelta::minutes(90)));
         for wrong in [
             "",
             "d",
