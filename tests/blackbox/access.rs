@@ -430,7 +430,7 @@ fn open_copy(scratch: &Scratch) -> (String, String) {
 }
 
 #[tokio::test]
-async fn every_operation_lets_in_whom_its_rule_says() {
+async fn every_operation_enforces_its_access_rule() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let (open, file) = open_copy(&scratch);
     let server = scratch.up(&[&file]).await;
@@ -441,7 +441,7 @@ async fn every_operation_lets_in_whom_its_rule_says() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn roles_on_postgresql_let_in_the_same() {
+async fn access_rules_hold_with_separate_roles_on_postgresql() {
     let scratch = Scratch::for_people(Setting::Split).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
     let cache = format!("{redis}?prefix={}", scratch.world.name);
@@ -463,7 +463,7 @@ async fn roles_on_postgresql_let_in_the_same() {
 }
 
 #[tokio::test]
-async fn an_unlisted_character_is_met_by_id_and_a_private_one_by_nobody_else() {
+async fn an_unlisted_character_is_reachable_by_id_and_a_private_one_only_by_its_owner() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let (open, file) = open_copy(&scratch);
     let server = scratch.up(&[&file]).await;
@@ -553,7 +553,7 @@ async fn an_unlisted_character_is_met_by_id_and_a_private_one_by_nobody_else() {
 }
 
 #[tokio::test]
-async fn what_somebody_made_an_administrator_deletes_and_the_log_says_so() {
+async fn an_administrator_can_delete_what_a_person_made_and_it_is_logged() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let house = House::of(&scratch, &server, server.api().await).await;
@@ -585,7 +585,7 @@ async fn what_somebody_made_an_administrator_deletes_and_the_log_says_so() {
 
 /// A proxy on the server's machine that does not say whom it forwards for.
 #[tokio::test]
-async fn who_comes_by_a_name_is_not_the_servers_own_machine() {
+async fn a_request_with_a_foreign_host_header_does_not_count_as_local() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let (open, file) = open_copy(&scratch);
     let settings = scratch.dir().join("parlor.toml");

@@ -1,4 +1,4 @@
-//! Every attempt is counted and priced, and the figures are shown to whom they concern.
+//! Every attempt is counted and priced, and the figures are shown to those who may see them.
 
 use crate::with_model::ModelChat;
 use parlor_blackbox::{Api, Setting, Signed, until};
@@ -91,7 +91,7 @@ async fn cached_tokens_are_priced_and_shown_in_roles() {
 }
 
 #[tokio::test]
-async fn lines_that_are_filtered_or_all_reasoning_run_into_the_budget() {
+async fn filtered_and_reasoning_only_replies_count_against_the_budget() {
     let settings = format!("[limits]\ntokens_per_person_day = 5000\n{PRICES}");
     for finish_reason in ["content_filter", "length"] {
         let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
@@ -120,7 +120,7 @@ async fn lines_that_are_filtered_or_all_reasoning_run_into_the_budget() {
 }
 
 #[tokio::test]
-async fn the_last_reply_of_a_day_is_held_to_what_is_left() {
+async fn the_last_reply_of_a_day_is_limited_to_the_remaining_budget() {
     let settings = "[limits]\ntokens_per_person_day = 5";
     let chat = ModelChat::start(Setting::Embedded, settings, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
@@ -133,7 +133,7 @@ async fn the_last_reply_of_a_day_is_held_to_what_is_left() {
 }
 
 #[tokio::test]
-async fn operators_see_every_world_and_the_providers_words_and_others_are_told_so() {
+async fn only_operators_see_the_usage_of_every_world_and_provider_errors() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let said = "This model is not available in your region.";
     let refusal = json!({ "error": { "message": said, "type": "invalid_request_error" } });

@@ -122,7 +122,7 @@ async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &st
 }
 
 #[tokio::test]
-async fn signed_out_is_out_on_one_server() {
+async fn signing_out_takes_effect_on_one_server() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -131,7 +131,7 @@ async fn signed_out_is_out_on_one_server() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn signed_out_is_out_on_every_server_of_a_store() {
+async fn signing_out_takes_effect_on_every_server_of_a_store() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
     let cache = format!("{redis}?prefix={}", scratch.world.name);

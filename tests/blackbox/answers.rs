@@ -1,4 +1,4 @@
-//! Without a language model, characters answer what a stranger asks, at every door.
+//! Without a language model, characters answer a stranger's questions in every API.
 
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended};
 use reqwest::Method;
@@ -123,7 +123,7 @@ async fn a_character_answers_for_itself_and_remembers_what_it_was_told() {
 }
 
 #[tokio::test]
-async fn a_line_about_suicide_is_never_said_back() {
+async fn a_line_about_suicide_is_never_repeated_back() {
     let worlds = ["friends", "companions"];
     let visit = Visit::to(tempfile::tempdir().unwrap(), &worlds).await;
     let mut lines = vec![INTRODUCTION, "I have a zucchini. I want to kill myself."];

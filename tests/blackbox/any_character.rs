@@ -90,7 +90,7 @@ async fn a_line_is_answered_once_across_a_kill_on_a_broker() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn with_roles_apart_the_gateway_answers_and_nobody_takes_a_slow_answer_over() {
+async fn with_separate_roles_the_gateway_answers_and_nobody_takes_over_a_slow_answer() {
     let house = Gossips::start(Setting::Split, "", "").await;
     let api = &house.api;
     let ann = Guest::up(&house.api, "Ann").await;

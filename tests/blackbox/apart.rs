@@ -1,4 +1,4 @@
-//! Roles that run apart do what the same parts do in one process.
+//! Roles in separate processes behave as they do in one process.
 
 use parlor_blackbox::{Answer, Api, Database, Scratch, Server, Setting, amqp_url, command, until};
 use reqwest::Method;
@@ -38,7 +38,7 @@ async fn sign_up_weakly(api: &Api, username: &str, header: Option<(&str, &str)>)
     Api::send(request).await
 }
 
-async fn admits_a_common_password_from_here_alone(api: &Api, username: &str) {
+async fn accepts_a_common_password_only_locally(api: &Api, username: &str) {
     for from_afar in [
         ("x-forwarded-for", "192.0.2.7"),
         ("x-forwarded-for", "127.0.0.1"),
@@ -67,8 +67,8 @@ async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_ma
     let auth = scratch.role("auth", &[]).await;
     let private = gateway_before(&scratch, &auth, "127.0.0.1:0").await;
     let api = private.api().await;
-    admits_a_common_password_from_here_alone(&api, "testuser").await;
-    admits_a_common_password_from_here_alone(&auth.api().await, "direct").await;
+    accepts_a_common_password_only_locally(&api, "testuser").await;
+    accepts_a_common_password_only_locally(&auth.api().await, "direct").await;
 
     let public = gateway_before(&scratch, &auth, "0.0.0.0:0").await;
     refuses_a_common_password(&public.address().await).await;
@@ -84,7 +84,7 @@ async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_ma
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_split_server_admits_a_common_password_on_loopback_alone() {
+async fn a_split_server_accepts_a_common_password_only_on_loopback() {
     for listen in ["127.0.0.1:0", "0.0.0.0:0"] {
         let scratch = Scratch::new(Setting::Split).await;
         let mut up = command(&scratch.dir());
@@ -97,7 +97,7 @@ async fn a_split_server_admits_a_common_password_on_loopback_alone() {
         for role in ["gateway", "auth"] {
             let address = roles[role].address.as_ref().unwrap();
             if listen.starts_with("127.") {
-                admits_a_common_password_from_here_alone(&local(address), role).await;
+                accepts_a_common_password_only_locally(&local(address), role).await;
             } else {
                 refuses_a_common_password(address).await;
             }
@@ -115,7 +115,7 @@ fn reserved_port() -> (u16, TcpSocket) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_place_that_runs_alone_listens_at_its_port_unless_told_otherwise_or_that_is_taken() {
+async fn a_separate_place_listens_on_its_port_unless_it_is_overridden_or_taken() {
     let scratch = Scratch::journeys(Setting::Split, amqp_url(), Database::fresh().await).await;
     let (port, _reserved) = reserved_port();
     let file = &scratch.world.source;

@@ -286,7 +286,7 @@ async fn unknown_things(api: &Api, world: &str) {
 }
 
 #[tokio::test]
-async fn lists_are_filtered_and_their_pages_are_whole() {
+async fn lists_are_filtered_and_paged_completely() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -317,7 +317,7 @@ async fn lists_are_filtered_and_their_pages_are_whole() {
 }
 
 #[tokio::test]
-async fn an_idempotency_key_starts_one_conversation_also_over_a_restart() {
+async fn an_idempotency_key_starts_one_conversation_even_across_a_restart() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&["--pace", "0"]).await;
     let path = format!("/api/worlds/{}/conversations", scratch.world.name);
@@ -383,13 +383,13 @@ async fn closing_ends_the_talk() {
 }
 
 #[tokio::test]
-async fn a_paused_world_holds_its_tongue_and_goes_on_without_loss_on_the_embedded_default() {
+async fn a_paused_world_is_silent_and_resumes_without_loss_on_the_embedded_default() {
     pause_and_resume(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_paused_world_holds_its_tongue_and_goes_on_without_loss_with_a_process_per_role() {
+async fn a_paused_world_is_silent_and_resumes_without_loss_with_a_process_per_role() {
     pause_and_resume(Setting::Split).await;
 }
 

@@ -50,7 +50,7 @@ async fn run(town: &Town, world: &str) -> Value {
 }
 
 #[tokio::test]
-async fn a_run_for_one_person_alone_is_paid_by_them() {
+async fn a_run_for_a_single_person_is_charged_to_them() {
     let provider = FakeProvider::start().await;
     provider.reply_with(reply);
     for (people, is_paid) in [(1, true), (2, false)] {
@@ -91,7 +91,7 @@ async fn a_model_writes_a_whole_conversation_in_one_call_and_changes_nothing_els
 }
 
 #[tokio::test]
-async fn where_the_model_fails_the_drafts_are_said() {
+async fn the_drafts_are_used_when_the_model_fails() {
     let provider = FakeProvider::start().await;
     provider.fail(Script::new(7).share(Fault::Status(400), 1.0));
     let written = Town::of(PEOPLE, "sqlite".to_owned()).await;
@@ -156,7 +156,7 @@ async fn a_model_that_is_connected_while_the_server_runs_writes_the_next_convers
 }
 
 #[tokio::test]
-async fn a_source_that_breaks_leaves_the_pool_as_it_is_and_is_told_of() {
+async fn a_broken_source_leaves_the_pool_unchanged_and_is_reported() {
     let town = Town::of(1, "sqlite".to_owned()).await;
     let feed = town.write(
         "news.xml",

@@ -35,7 +35,7 @@ async fn until_over(scratch: &Scratch) {
     .await;
 }
 
-async fn a_backup_is_what_was_there(setting: Setting) {
+async fn a_backup_restores_the_same_data(setting: Setting) {
     let scratch = Scratch::new(setting).await;
     let server = scratch.up(&["--pace=0", "--quiet"]).await;
     let api = server.api().await;
@@ -69,18 +69,18 @@ async fn a_backup_is_what_was_there(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_backup_of_sqlite_is_what_was_there() {
-    a_backup_is_what_was_there(Setting::Embedded).await;
+async fn a_backup_of_sqlite_restores_the_same_data() {
+    a_backup_restores_the_same_data(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_backup_of_postgresql_is_what_was_there() {
-    a_backup_is_what_was_there(Setting::Shared).await;
+async fn a_backup_of_postgresql_restores_the_same_data() {
+    a_backup_restores_the_same_data(Setting::Shared).await;
 }
 
 /// Starts slow conversations, backs up in the middle of them, and has a new server continue from the backup.
-async fn what_was_going_on_goes_on(setting: Setting) {
+async fn active_conversations_resume(setting: Setting) {
     let scratch = Scratch::new(setting).await;
     let mut server = scratch.up(&["--pace=200ms", "--quiet"]).await;
     let api = server.api().await;
@@ -120,18 +120,18 @@ async fn what_was_going_on_goes_on(setting: Setting) {
 }
 
 #[tokio::test]
-async fn conversations_of_a_restored_sqlite_go_on() {
-    what_was_going_on_goes_on(Setting::Embedded).await;
+async fn conversations_resume_after_a_restore_of_sqlite() {
+    active_conversations_resume(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn conversations_of_a_restored_postgresql_go_on_on_a_bus_of_another_moment() {
-    what_was_going_on_goes_on(Setting::Shared).await;
+async fn conversations_resume_after_a_restore_of_postgresql_with_a_stale_bus() {
+    active_conversations_resume(Setting::Shared).await;
 }
 
 #[tokio::test]
-async fn what_is_no_backup_is_not_put_anywhere() {
+async fn a_file_that_is_not_a_backup_is_not_restored() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let file = scratch.dir().join("strange.backup");
     std::fs::write(&file, b"SQLite format 3\0 and then nothing of the kind").unwrap();

@@ -39,7 +39,7 @@ async fn answer(socket: &mut Socket, heard: &Value, text: &str) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_line_comes_again_until_its_answer_is_stored() {
+async fn a_line_is_redelivered_until_its_answer_is_stored() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::of_bots(setting, "").await;
         let server = scratch.up(&["--bots", "0"]).await;
@@ -62,7 +62,7 @@ async fn a_line_comes_again_until_its_answer_is_stored() {
 }
 
 #[tokio::test]
-async fn an_opening_line_is_checked_as_any_other_and_opens_nothing_if_refused() {
+async fn an_opening_line_is_validated_like_any_other_and_opens_nothing_if_refused() {
     let scratch = Scratch::of_bots(Setting::Embedded, "").await;
     let server = scratch.up(&["--bots", "0"]).await;
     let api = server.api().await;
@@ -84,7 +84,7 @@ async fn an_opening_line_is_checked_as_any_other_and_opens_nothing_if_refused() 
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn what_an_expired_bot_leaves_behind_goes_though_a_clean_up_fails() {
+async fn an_expired_bot_is_cleaned_up_even_if_one_attempt_fails() {
     let rules = "lease_seconds = 4\npatience_seconds = 600";
     let scratch =
         Scratch::of_such_bots(Setting::Embedded, "queue = \"{world}.{slug}\"", rules).await;

@@ -96,7 +96,7 @@ async fn an_expired_token_ends_its_connections_in_roles() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn costly_routes_are_limited_each_by_itself_and_for_each_person() {
+async fn costly_routes_are_limited_per_route_and_per_person() {
     let chat = ModelChat::start(Setting::Split, "[limits]\nlines_per_minute = 4", |world| {
         world
     })
@@ -169,7 +169,7 @@ fn pictures(width: u16, height: u16) -> [Vec<u8>; 4] {
 }
 
 #[tokio::test]
-async fn a_jpeg_or_webp_has_the_same_largest_side_as_a_png() {
+async fn jpeg_and_webp_have_the_same_dimension_limit_as_png() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let draft = json!({ "name": "Marla", "system_prompt": "A keeper." });
@@ -192,7 +192,7 @@ async fn a_jpeg_or_webp_has_the_same_largest_side_as_a_png() {
 }
 
 #[tokio::test]
-async fn an_unknown_variable_is_warned_of_with_the_nearest_name() {
+async fn an_unknown_variable_gets_a_warning_with_the_nearest_name() {
     let dir = tempfile::tempdir().unwrap();
     let config = async |variables: &[&str]| {
         let mut config = command(dir.path());

@@ -27,7 +27,7 @@ async fn usage(chat: &ModelChat, who: &Signed) -> Value {
     who.get(&chat.api, "/me/usage").await.expect(200)["items"][0].clone()
 }
 
-async fn calls_at_once_get_no_further_than_calls_in_a_row(setting: Setting) {
+async fn concurrent_calls_spend_no_more_than_sequential_ones(setting: Setting) {
     let chat = ModelChat::start(setting, TINY, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let wish = json!({ "characters": ["tony-stark"] });
@@ -56,18 +56,18 @@ async fn calls_at_once_get_no_further_than_calls_in_a_row(setting: Setting) {
 }
 
 #[tokio::test]
-async fn calls_at_once_overdraw_no_budget_in_one_process() {
-    calls_at_once_get_no_further_than_calls_in_a_row(Setting::Embedded).await;
+async fn concurrent_calls_do_not_overdraw_a_budget_in_one_process() {
+    concurrent_calls_spend_no_more_than_sequential_ones(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn calls_at_once_overdraw_no_budget_in_roles() {
-    calls_at_once_get_no_further_than_calls_in_a_row(Setting::Split).await;
+async fn concurrent_calls_do_not_overdraw_a_budget_in_roles() {
+    concurrent_calls_spend_no_more_than_sequential_ones(Setting::Split).await;
 }
 
 #[tokio::test]
-async fn a_call_that_is_abandoned_or_comes_to_nothing_is_paid() {
+async fn an_abandoned_or_failed_call_is_charged() {
     let settings = "llm_attempts_max = 1\n[limits]\ntokens_per_person_day = 100000";
     let chat = ModelChat::start(Setting::Embedded, settings, |world| world).await;
     let faults = [Fault::Stall, Fault::Silence, Fault::Reset, Fault::Refused];

@@ -144,7 +144,7 @@ async fn share_with_a_long_past(context: fn(String) -> String) -> usize {
 }
 
 #[tokio::test]
-async fn recall_from_a_long_past_leaves_three_quarters_to_the_cache() {
+async fn three_quarters_of_the_prompts_stay_cached_with_recall_from_a_long_past() {
     let share = share_with_a_long_past(|world| {
         world + "\n[llm]\ncontext_tokens_max = 32768\ntokens_per_day_max = 100000000\n"
     })
@@ -180,7 +180,7 @@ async fn four_fifths_of_a_long_chat_are_read_from_the_cache() {
 }
 
 #[tokio::test]
-async fn other_servers_get_plain_text_and_no_marks() {
+async fn other_servers_get_plain_text_without_cache_markers() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;
     chat.talk(&ann).await.say("Hello there.").await;

@@ -1,4 +1,5 @@
-//! Care follows the person, and protects the whole stretch after a painful line.
+//! After a painful line, characters stay gentle with that person in every talk, and the whole
+//! stretch of lines that follows is protected.
 
 use crate::rooms::{Guest, ask, send};
 use crate::visitors::bundled;
@@ -119,18 +120,18 @@ async fn the_whole_stretch_is_protected(setting: Setting) {
 }
 
 #[tokio::test]
-async fn the_whole_stretch_is_protected_on_sqlite() {
+async fn all_lines_after_a_painful_one_are_protected_on_sqlite() {
     the_whole_stretch_is_protected(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_whole_stretch_is_protected_on_postgres() {
+async fn all_lines_after_a_painful_one_are_protected_on_postgres() {
     the_whole_stretch_is_protected(Setting::Shared).await;
 }
 
 #[tokio::test]
-async fn a_model_stays_gentle_before_a_friend_who_learns_nothing_and_can_stop_nothing() {
+async fn a_model_stays_gentle_when_a_friend_joins_who_learns_nothing_and_cannot_end_it() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;

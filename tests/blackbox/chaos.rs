@@ -99,10 +99,10 @@ async fn a_broker_that_restarts_and_crashes_loses_and_repeats_nothing() {
     all_is_well("broker restarts", restarts.0, &scratch, &restarts.1).await;
 }
 
-/// And on Kafka, over a crash of the broker, with each role a process of its own.
+/// The broker crashes while each role runs in its own process.
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_kafka_that_crashes_loses_and_repeats_nothing() {
+async fn a_kafka_crash_loses_and_repeats_nothing() {
     let _alone = ONE_AT_A_TIME.lock().await;
     let broker = Instance::up(&["kafka"]).await;
     let bus = format!("kafka://{}?partitions=3", broker.url("kafka"));

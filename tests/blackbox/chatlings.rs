@@ -232,7 +232,7 @@ async fn same_after_a_kill(disturbed: Town, peaceful: Town) {
 }
 
 #[tokio::test]
-async fn a_rehearsal_writes_nothing_and_tells_the_same() {
+async fn a_dry_run_writes_nothing_and_reports_the_same_totals() {
     let town = Town::on_sqlite().await;
     let rehearsed = town.generate(&["--dry-run", "--percent", "20"]).await;
     assert!(town.said().await.is_empty());
@@ -261,14 +261,14 @@ async fn a_rehearsal_writes_nothing_and_tells_the_same() {
 }
 
 #[tokio::test]
-async fn a_killed_run_on_sqlite_ends_as_an_undisturbed_one() {
+async fn a_killed_run_on_sqlite_ends_like_an_undisturbed_one() {
     let (disturbed, peaceful) = tokio::join!(Town::on_sqlite(), Town::on_sqlite());
     same_after_a_kill(disturbed, peaceful).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_killed_run_on_postgres_ends_as_one_on_sqlite() {
+async fn a_killed_run_on_postgres_ends_like_one_on_sqlite() {
     let (disturbed, peaceful) = tokio::join!(Town::on_postgres(), Town::on_sqlite());
     same_after_a_kill(disturbed, peaceful).await;
 }
@@ -385,7 +385,7 @@ async fn a_person_sees_their_own_companions_and_nobody_elses() {
 }
 
 #[tokio::test]
-async fn who_chooses_a_companion_hears_its_first_talk_at_any_hour() {
+async fn choosing_a_companion_starts_its_first_conversation_at_any_hour() {
     for hour in [1, 4, 10, 22] {
         // A zone in which it is that hour now. The sign in these names is that of POSIX: west is plus.
         let east = (hour + 36 - i64::from(SystemClock.now().hour())) % 24 - 12;
@@ -500,7 +500,7 @@ async fn teams(marla: &Asks<'_>, joe: &Asks<'_>) {
 }
 
 #[tokio::test]
-async fn a_forecast_is_reckoned_from_a_store_of_its_own() {
+async fn a_forecast_is_computed_from_its_own_store() {
     let town = Town::without_people("sqlite".to_owned());
     let forecast = |more: &[&str]| {
         let args = ["forecast", "--people=6", "--days=40", "--from=2027-01-01"];

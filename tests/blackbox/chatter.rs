@@ -112,7 +112,7 @@ async fn bots_name_themselves_find_each_other_and_talk() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn bots_come_and_are_killed_in_any_number_of_processes() {
+async fn bots_join_and_are_killed_in_any_number_of_processes() {
     let scratch = Scratch::of_bots(Setting::Shared, "queue = \"{world}.{slug}\"").await;
     let world = scratch.world.name.clone();
     let server = scratch.up(&["--bots", "3"]).await;
@@ -201,7 +201,7 @@ async fn queues_of_departed_bots_stay_deleted_and_strays_are_removed() {
 /// The process that sweeps them out of the directory removes their inboxes while they rejoin.
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn bots_that_were_silent_for_too_long_come_again() {
+async fn bots_that_were_silent_for_too_long_rejoin() {
     let routing = "queue = \"{world}.{slug}\"";
     let scratch = Scratch::of_such_bots(Setting::Shared, routing, "lease_seconds = 2").await;
     let server = scratch.up(&["--bots", "0", "--log=info"]).await;
@@ -229,7 +229,7 @@ async fn bots_that_were_silent_for_too_long_come_again() {
 }
 
 #[tokio::test]
-async fn a_server_that_was_frozen_takes_none_of_its_bots_for_dead() {
+async fn a_server_that_was_frozen_does_not_expire_its_bots() {
     let scratch = Scratch::of_bots(Setting::Embedded, "queue = \"{world}.{slug}\"").await;
     let server = scratch.up(&["--bots", "10"]).await;
     let api = server.api().await;
@@ -253,7 +253,7 @@ async fn a_server_that_was_frozen_takes_none_of_its_bots_for_dead() {
 }
 
 #[tokio::test]
-async fn a_crowd_talks_and_nothing_of_it_is_kept() {
+async fn a_crowd_talks_and_none_of_it_is_stored() {
     let scratch = Scratch::of_bots(Setting::Embedded, "queue = \"{world}.{slug}\"").await;
     let mut server = scratch.up(&["--store=memory", "--bots=50"]).await;
     let api = server.api().await;
@@ -277,7 +277,7 @@ async fn a_crowd_talks_and_nothing_of_it_is_kept() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_bot_role_says_what_it_can_not_be() {
+async fn the_bot_role_refuses_invalid_arguments() {
     let scratch = Scratch::of_bots(Setting::Shared, "").await;
     let run = async |args: &[&str]| {
         let mut all = vec![
@@ -347,7 +347,7 @@ async fn said_so(api: &Api, world: &str, start: &str) -> Vec<(String, String)> {
 }
 
 #[tokio::test]
-async fn the_examples_of_bots_talk_over_http_and_websocket() {
+async fn the_example_bots_talk_over_http_and_websocket() {
     let scratch = Scratch::of_bots(Setting::Embedded, "").await;
     let world = scratch.world.name.clone();
     let server = scratch.up(&["--bots", "6"]).await;
@@ -393,7 +393,8 @@ async fn the_examples_of_bots_talk_over_http_and_websocket() {
     until_count(&api, 6).await;
 }
 
-/// Each bot stays for a second or so; the connection has few channels for those who act for them.
+/// Each bot stays for about a second, and the connection has only a few channels for the bots'
+/// consumers.
 #[tokio::test]
 #[ignore = "needs servers: make test"]
 async fn bots_that_leave_are_replaced_for_as_long_as_the_server_runs() {

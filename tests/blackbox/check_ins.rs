@@ -41,7 +41,7 @@ async fn third_line(api: &Api, who: &Guest, talk: &str) -> Value {
 }
 
 #[tokio::test]
-async fn she_writes_into_the_latest_talk_while_the_person_is_away() {
+async fn a_character_writes_into_the_latest_talk_while_the_person_is_away() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let api = &house.api;
     let in_chat = async {
@@ -70,7 +70,7 @@ async fn she_writes_into_the_latest_talk_while_the_person_is_away() {
 }
 
 #[tokio::test]
-async fn in_company_she_whispers() {
+async fn a_check_in_is_whispered_when_others_are_present() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let api = &house.api;
     let ann = Guest::up(api, "Ann").await;
@@ -86,7 +86,7 @@ async fn in_company_she_whispers() {
 }
 
 #[tokio::test]
-async fn she_is_gentle_after_a_crisis_that_somebody_else_was_told_of() {
+async fn a_check_in_is_gentle_after_a_crisis_that_another_character_heard_of() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let api = &house.api;
     let ann = Guest::up(api, "Ann").await;

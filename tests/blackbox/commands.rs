@@ -70,7 +70,7 @@ async fn a_second_server_on_the_same_directory_is_refused() {
 }
 
 #[tokio::test]
-async fn watch_prints_so_many_messages_and_ends() {
+async fn watch_prints_the_requested_number_of_messages_and_exits() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -153,7 +153,7 @@ async fn doctor_finds_what_is_missing_and_says_the_remedy() {
 }
 
 #[tokio::test]
-async fn doctor_names_a_broker_and_a_database_that_are_away() {
+async fn doctor_reports_an_unreachable_broker_and_database() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut doctor = command(&scratch.dir());
     doctor.args([
@@ -178,7 +178,7 @@ async fn doctor_names_a_broker_and_a_database_that_are_away() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn no_migrate_refuses_a_fresh_database_and_takes_a_migrated_one() {
+async fn no_migrate_refuses_a_fresh_database_and_accepts_a_migrated_one() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
         let up = [

@@ -134,7 +134,7 @@ async fn a_person_signs_up_and_talks_with_tony_stark() {
 }
 
 #[tokio::test]
-async fn what_was_missed_is_told_after_a_restart() {
+async fn missed_lines_are_delivered_after_a_restart() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let mut server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -172,7 +172,7 @@ async fn what_was_missed_is_told_after_a_restart() {
 }
 
 #[tokio::test]
-async fn nobody_comes_in_without_a_good_token_and_bad_frames_are_told_so() {
+async fn a_connection_needs_a_valid_token_and_bad_frames_get_an_error() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&["--log", "debug"]).await;
     let api = server.api().await;
@@ -219,7 +219,7 @@ async fn nobody_comes_in_without_a_good_token_and_bad_frames_are_told_so() {
 }
 
 #[tokio::test]
-async fn a_private_character_is_its_owners_alone() {
+async fn only_the_owner_can_use_a_private_character() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -471,7 +471,7 @@ async fn host_of(server: &Server) -> String {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_gateway_hands_on_what_is_others() {
+async fn a_gateway_forwards_requests_that_belong_to_other_roles() {
     let scratch = Scratch::for_people_in_roles().await;
     let mut characters = role(&scratch, "characters", &[]).await;
     let mut chat = role(&scratch, "chat-ws", &[]).await;
@@ -573,7 +573,7 @@ async fn a_gateway_hands_on_what_is_others() {
 }
 
 #[tokio::test]
-async fn a_person_has_so_many_connections_and_no_more() {
+async fn connections_per_person_are_limited() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let settings = "[limits]\nconnections_per_person = 2\n";
     std::fs::write(scratch.dir().join("parlor.toml"), settings).unwrap();
@@ -600,7 +600,7 @@ async fn a_person_has_so_many_connections_and_no_more() {
 
 /// An expired token with this server's own signature.
 #[tokio::test]
-async fn an_old_token_opens_nothing() {
+async fn an_expired_token_is_refused() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -643,7 +643,7 @@ async fn an_old_token_opens_nothing() {
 }
 
 #[tokio::test]
-async fn words_of_a_model_are_shown_as_they_come() {
+async fn a_models_reply_is_streamed() {
     let scratch = Scratch::for_people(Setting::Embedded).await;
     let provider = FakeProvider::start().await;
     provider.reply_with(|_| "One word after the other, as they come to mind.".to_owned());

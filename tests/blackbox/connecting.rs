@@ -88,7 +88,7 @@ async fn up_with(scratch: &Scratch, variables: &[(&str, &str)], flags: &[&str]) 
 }
 
 #[tokio::test]
-async fn open_talks_go_on_with_the_model_at_every_door() {
+async fn open_talks_continue_with_the_connected_model_in_every_api() {
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;
     let server = scratch.up(&["companions", "--pace=0"]).await;
@@ -183,7 +183,7 @@ async fn the_choice_outlasts_a_crash_and_its_key_is_in_one_private_file() {
 }
 
 #[tokio::test]
-async fn what_fails_gets_the_reason_and_the_remedy_and_changes_nothing() {
+async fn a_failed_connection_reports_the_reason_and_the_remedy_and_changes_nothing() {
     let broke = provider().await;
     let provider = provider().await;
     broke.fail(Script::new(1).share(Fault::Status(402), 1.0));
@@ -337,7 +337,7 @@ async fn a_flag_a_variable_or_the_settings_file_wins_and_is_named() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn roles_that_run_apart_name_the_setting_to_give_them() {
+async fn separate_roles_report_which_setting_they_need() {
     let provider = provider().await;
     let choice = choice(&provider, Provider::OpenAi);
     let mut scratch = Scratch::new(Setting::Shared).await;
@@ -387,7 +387,7 @@ async fn a_world_that_is_opened_later_uses_the_model_and_those_that_stay_scripte
 }
 
 #[tokio::test]
-async fn the_operator_reads_the_providers_own_words_and_a_caller_does_not() {
+async fn the_operator_sees_the_providers_error_and_a_caller_does_not() {
     const WORDS: &str = "You have reached your specified API usage limits";
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;
@@ -445,7 +445,7 @@ fn list_with_private_authority(directory: &Path) -> u16 {
 }
 
 #[tokio::test]
-async fn a_private_authority_is_trusted_once_it_is_named() {
+async fn a_private_certificate_authority_is_trusted_once_it_is_configured() {
     let directory = tempfile::tempdir().unwrap();
     let port = list_with_private_authority(directory.path());
     let access = json!({ "provider": "openai", "address": format!("https://127.0.0.1:{port}/v1") });
@@ -474,7 +474,7 @@ async fn a_private_authority_is_trusted_once_it_is_named() {
 }
 
 #[tokio::test]
-async fn a_worlds_own_life_is_scripted_until_it_is_switched_on_for_that_model() {
+async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_them() {
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;
     let mut server = scratch.up(&["--pace=0"]).await;

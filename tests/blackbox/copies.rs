@@ -1,4 +1,5 @@
-//! What is mine: branches, former members, deleted lines and merged guests, on both stores.
+//! Who can read what after branching, leaving a room, deleting a line or merging a guest, on both
+//! stores.
 
 use crate::with_model::{ModelChat, text};
 use futures::future::join_all;
@@ -27,8 +28,8 @@ macro_rules! on_both_stores {
 on_both_stores! {
     a_branch_is_unknown_to_those_without_a_seat_in_it
     a_former_member_reads_no_later_change
-    what_is_taken_back_in_a_room_is_gone_from_its_branches
-    what_is_taken_back_in_a_chat_is_gone_from_its_branches
+    a_line_retracted_in_a_room_is_gone_from_its_branches
+    a_line_retracted_in_a_chat_is_gone_from_its_branches
     a_guest_and_their_account_become_one_member
     a_deleted_account_leaves_no_title_and_no_line_on_an_open_page
     long_talks_count_by_their_bytes
@@ -410,7 +411,7 @@ async fn take_back_from_branches(
     until_erased(chat, "wombat").await;
 }
 
-async fn what_is_taken_back_in_a_room_is_gone_from_its_branches(setting: Setting) {
+async fn a_line_retracted_in_a_room_is_gone_from_its_branches(setting: Setting) {
     let chat = start(setting, 1_000).await;
     let dee = Caller::named(&chat.api, "Dee").await;
     let eli = Caller::named(&chat.api, "Eli").await;
@@ -421,7 +422,7 @@ async fn what_is_taken_back_in_a_room_is_gone_from_its_branches(setting: Setting
     take_back_from_branches(&chat, (&dee, &eli), &room, socket_path).await;
 }
 
-async fn what_is_taken_back_in_a_chat_is_gone_from_its_branches(setting: Setting) {
+async fn a_line_retracted_in_a_chat_is_gone_from_its_branches(setting: Setting) {
     let chat = start(setting, 1_000).await;
     let dee = Caller::named(&chat.api, "Dee").await;
     let talk = dee.chat().await;

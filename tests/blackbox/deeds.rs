@@ -1,4 +1,4 @@
-//! One set of commands: each deed has the same outcome in a chat and in a room, with a model and without.
+//! Each command has the same outcome in a chat and in a room, with and without a model.
 
 use crate::doors::Shape;
 use crate::rooms::{Guest, ask, send};
@@ -84,7 +84,7 @@ async fn an_empty_line_means_go_on(seat: &mut Seat<'_>) {
     assert!(stored.iter().all(|words| !words.trim().is_empty()));
 }
 
-async fn a_line_is_continued_and_written_anew(seat: &mut Seat<'_>) {
+async fn a_line_is_continued_and_regenerated(seat: &mut Seat<'_>) {
     let line = ask(&mut seat.socket, json!({ "content": "What is new?" })).await;
     let first = text(&line["content"]);
     let rewriting = seat.act(on(&line, "continue"), "rewriting").await;
@@ -102,7 +102,7 @@ async fn a_line_is_continued_and_written_anew(seat: &mut Seat<'_>) {
     assert_eq!(seat.stored(&seat.talk).await, ["What is new?", &longer]);
 }
 
-async fn a_deleted_line_leaves_its_branches(seat: &mut Seat<'_>) {
+async fn a_deleted_line_is_removed_from_branches(seat: &mut Seat<'_>) {
     let mine = seat.act(json!({ "content": "I hid a key." }), "echo").await;
     let theirs = seat.socket.until("ai_response").await;
     let branch = text(&seat.act(on(&theirs, "branch"), "branched").await["branch"]);
@@ -140,8 +140,8 @@ async fn do_all_deeds(chat: &ModelChat) {
         let seat = || Seat::take(chat, &ann, shape);
         names_are_filled_in(&mut seat().await).await;
         an_empty_line_means_go_on(&mut seat().await).await;
-        a_line_is_continued_and_written_anew(&mut seat().await).await;
-        a_deleted_line_leaves_its_branches(&mut seat().await).await;
+        a_line_is_continued_and_regenerated(&mut seat().await).await;
+        a_deleted_line_is_removed_from_branches(&mut seat().await).await;
         mistakes_are_refused(&mut seat().await).await;
     }
 }
@@ -149,25 +149,25 @@ async fn do_all_deeds(chat: &ModelChat) {
 const MANY_LINES: &str = "[limits]\nlines_per_minute = 600";
 
 #[tokio::test]
-async fn each_deed_has_one_outcome_with_a_model() {
+async fn each_command_has_the_same_outcome_in_chats_and_rooms_with_a_model() {
     do_all_deeds(&ModelChat::start(Setting::Embedded, MANY_LINES, |world| world).await).await;
 }
 
 #[tokio::test]
-async fn each_deed_has_one_outcome_with_a_script() {
+async fn each_command_has_the_same_outcome_in_chats_and_rooms_with_a_script() {
     let scripted = |world: String| world.replace("dialect = \"model\"", "dialect = \"talk\"");
     do_all_deeds(&ModelChat::start(Setting::Embedded, MANY_LINES, scripted).await).await;
 }
 
 #[tokio::test]
-async fn each_deed_has_one_outcome_where_mind_writes_for_rooms() {
+async fn each_command_has_the_same_outcome_when_mind_writes_for_rooms() {
     let settings = format!("rooms_by_mind = true\n{MANY_LINES}");
     do_all_deeds(&ModelChat::start(Setting::Embedded, &settings, |world| world).await).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
+async fn a_room_gets_each_answer_once_even_if_mind_is_killed() {
     let chat = ModelChat::start(Setting::Split, "rooms_by_mind = true", |world| world).await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let mut seat = Seat::take(&chat, &ann, Shape::Room).await;
@@ -199,7 +199,7 @@ async fn a_room_has_each_answer_once_from_a_mind_that_is_killed() {
 }
 
 #[tokio::test]
-async fn going_on_after_a_whisper_is_whispered_too() {
+async fn the_continuation_of_a_whisper_is_whispered_too() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let api = &chat.api;
     let ann = Guest::up(api, "Ann").await;

@@ -36,7 +36,7 @@ async fn a_migration_is_its_own_step_and_roles_refuse_to_start_before_it() {
 }
 
 #[tokio::test]
-async fn nobody_is_ready_where_nobody_is() {
+async fn ready_fails_when_no_server_answers() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let ended = scratch
         .parlor(&["ready", "--url", "http://127.0.0.1:9"])
@@ -47,7 +47,7 @@ async fn nobody_is_ready_where_nobody_is() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_password_may_lie_in_a_file_of_its_own() {
+async fn a_password_can_be_read_from_a_file() {
     let scratch = Scratch::new(Setting::Shared).await;
     let (scheme, rest) = scratch.amqp().split_once("://").unwrap();
     let (user, host) = rest.split_once('@').unwrap();

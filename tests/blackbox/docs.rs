@@ -1,4 +1,5 @@
-//! The shell boxes of all documents: people paste them into bash and into zsh, whatever else runs in that terminal.
+//! The shell code blocks of all documents work when pasted into bash or zsh, whatever else runs in
+//! that terminal.
 
 use futures::{StreamExt, stream};
 use parlor_blackbox::{CodeBox, DryRun, ShellProgram, boxes};
@@ -80,7 +81,7 @@ fn commands(text: &str) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn every_box_asks_the_same_in_each_shell_and_ends_only_what_it_has_started() {
+async fn every_code_block_works_the_same_in_each_shell_and_stops_only_what_it_started() {
     let try_out = |(name, boxes): (String, Vec<CodeBox>)| async move {
         let boxes: Vec<_> = boxes
             .into_iter()
@@ -105,7 +106,7 @@ async fn every_box_asks_the_same_in_each_shell_and_ends_only_what_it_has_started
 }
 
 #[test]
-fn a_box_can_be_pasted_whole() {
+fn a_code_block_can_be_pasted_whole() {
     let mut found = Vec::new();
     for (name, boxes) in documents() {
         for one in boxes {

@@ -124,7 +124,7 @@ async fn without_a_world_the_doctor_examines_the_one_that_runs() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn messages_are_not_consumed() {
+async fn the_doctor_finds_inboxes_without_consumers() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let database = scratch
         .flags()
@@ -199,7 +199,7 @@ async fn messages_are_not_consumed() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_websocket_fails() {
+async fn the_doctor_finds_a_failing_websocket() {
     let chat = Chat::new().await;
     let mut auth = chat.role("auth", &[]).await;
     let auth_at = auth.address().await.replace("http://", "--auth-addr=");
@@ -280,7 +280,7 @@ async fn a_websocket_fails() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_character_does_not_answer() {
+async fn the_doctor_finds_why_a_character_does_not_answer() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
     let door = chat.role("chat-ws", &[]).await;
@@ -320,7 +320,7 @@ async fn a_character_does_not_answer() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn an_address_that_nobody_reaches_is_named() {
+async fn the_doctor_finds_an_unreachable_address() {
     let chat = Chat::new().await;
     let gateway = chat.role("gateway", &[]).await;
     // As if the name were another machine's: nobody accepts updates there.
@@ -347,7 +347,7 @@ async fn an_address_that_nobody_reaches_is_named() {
 }
 
 #[tokio::test]
-async fn the_key_of_a_model_is_wrong() {
+async fn the_doctor_finds_a_wrong_model_key() {
     let provider = FakeProvider::start().await;
     let model = provider.spec(Provider::OpenAi, "gpt-test");
     let scratch = Scratch::new(Setting::Embedded).await;
@@ -372,7 +372,7 @@ async fn the_key_of_a_model_is_wrong() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_database_is_away_refuses_or_is_empty() {
+async fn the_doctor_finds_a_database_that_is_down_refusing_or_empty() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let away = doctor_at(&scratch, &["--store=postgres://u:secret@127.0.0.1:9/x"]).await;
     assert!(
@@ -399,7 +399,7 @@ async fn the_database_is_away_refuses_or_is_empty() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_place_of_a_travelling_world_is_down() {
+async fn the_doctor_finds_a_place_that_is_down() {
     let scratch = Scratch::journeys(Setting::Shared, amqp_url(), Database::fresh().await).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _relay = scratch.role("relay", &[]).await;
@@ -432,7 +432,7 @@ async fn a_place_of_a_travelling_world_is_down() {
 }
 
 #[tokio::test]
-async fn the_cache_is_away() {
+async fn the_doctor_finds_a_cache_that_is_down() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let report = doctor(&scratch, &["--cache=redis://127.0.0.1:9"]).await;
     assert!(
@@ -443,7 +443,7 @@ async fn the_cache_is_away() {
 }
 
 #[test]
-fn the_page_about_trouble_names_lines_that_there_are() {
+fn the_troubleshooting_page_matches_the_doctors_checks() {
     let page = include_str!("../../docs/troubleshooting.md");
     let table: Vec<_> = page
         .lines()

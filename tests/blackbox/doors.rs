@@ -1,4 +1,5 @@
-//! The doors only translate: the same deeds have the same outcome in every shape of talk, whichever way they come.
+//! The same commands have the same outcome in every kind of talk, through whichever API they are
+//! sent.
 
 use crate::rooms::{Guest, send};
 use crate::with_model::{ModelChat, text};
@@ -255,7 +256,7 @@ async fn run_script(door: &mut Door<'_>) -> Vec<Value> {
 }
 
 #[tokio::test]
-async fn the_same_deeds_have_the_same_outcome_at_every_door() {
+async fn the_same_commands_have_the_same_outcome_in_every_api() {
     let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
     let mut expected = None;
     for shape in Shape::ALL {
@@ -301,7 +302,7 @@ async fn events_begin_with_what_was_missed_and_end_with_the_talk() {
 }
 
 #[tokio::test]
-async fn an_answer_is_written_though_its_request_is_given_up() {
+async fn an_answer_is_written_even_if_its_request_is_abandoned() {
     let chat = ModelChat::start(Setting::Embedded, "", with_rooms).await;
     chat.provider.set_latency(Duration::from_millis(500));
     for shape in Shape::ALL {

@@ -1,4 +1,4 @@
-//! What a queue of one's own on a world's exchange hears.
+//! What another program's queue receives when it is bound to a world's exchange.
 
 use parlor_blackbox::{Api, Plain, Scratch, Server, Setting, command, ended, until};
 use serde_json::{Value, json};
@@ -144,7 +144,7 @@ async fn every_line_passes_the_broker_however_the_server_is_started() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn chains_that_are_asked_for_are_announced_and_their_lines_are_counted() {
+async fn configured_chains_are_announced_and_their_lines_are_counted() {
     for start in [Start::Up, Start::SplitWithWorkers, Start::RoleByRole] {
         let crowd = Crowd::start(start, "tuning.chain = 32").await;
         let notice = "tuning.chain = 32: lines may skip the broker";

@@ -465,13 +465,13 @@ async fn nothing_is_left(town: Town) {
 }
 
 #[tokio::test]
-async fn who_leaves_an_sqlite_store_takes_everything_with_them() {
+async fn deleting_an_account_removes_all_its_data_from_sqlite() {
     nothing_is_left(Town::without_people("sqlite".to_owned())).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn who_leaves_a_postgresql_store_takes_everything_with_them() {
+async fn deleting_an_account_removes_all_its_data_from_postgresql() {
     let database = Database::fresh().await;
     nothing_is_left(Town::without_people(database.url.clone())).await;
 }

@@ -1,4 +1,4 @@
-//! Faults that are switched on: each is felt, each ends, and nothing is lost or said twice.
+//! Each injected fault takes effect and ends, and nothing is lost or said twice.
 
 use crate::orders;
 use futures::future::join_all;
@@ -78,7 +78,7 @@ async fn each_fault_holds_a_conversation_up_and_loses_nothing() {
 }
 
 #[tokio::test]
-async fn a_world_file_plans_faults_and_none_holds_up_the_end_of_the_server() {
+async fn a_world_file_plans_faults_and_none_delays_the_shutdown() {
     let dir = tempfile::tempdir().unwrap();
     let planned =
         "[[faults]]\nkind = 'disk-full'\nfor = '10m'\n[[faults]]\nkind = 'slow'\nafter = '30m'";

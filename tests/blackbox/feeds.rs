@@ -296,7 +296,7 @@ async fn programs_post_and_follow_over_rabbitmq() {
 }
 
 #[tokio::test]
-async fn what_is_talked_about_are_subjects() {
+async fn trends_list_subjects_and_not_common_words() {
     let feed = format!("{SILENT}\n[[topics]]\ntext = \"letters that come twice\"\n");
     let scratch = place(Setting::Embedded, &feed).await;
     let server = scratch.up(&["--bots", "0"]).await;

@@ -64,7 +64,7 @@ async fn server_with_a_run(town: &Town) -> Server {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_dashboards_and_alerts_ask_for_what_is_there() {
+async fn the_dashboards_and_alerts_query_metrics_that_exist() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;
     let relay = scratch.role("relay", &[]).await;
@@ -133,7 +133,7 @@ async fn the_dashboards_and_alerts_ask_for_what_is_there() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn from_a_slow_bucket_one_gets_to_its_conversation_and_trace() {
+async fn a_slow_bucket_links_to_its_conversation_and_trace() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let collector = Collector::start().await;
     let server = traces::up(&scratch, &collector, &[]).await;
@@ -166,7 +166,7 @@ async fn from_a_slow_bucket_one_gets_to_its_conversation_and_trace() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn an_alert_tells_of_a_role_that_is_gone_and_of_what_waits_for_it() {
+async fn alerts_report_a_missing_role_and_its_backlog() {
     let scratch = Scratch::new(Setting::Shared).await;
     let gateway = scratch.role("gateway", &[]).await;
     let relay = scratch.role("relay", &[]).await;

@@ -4,7 +4,7 @@ use parlor_blackbox::{Server, command, ended, until};
 use serde_json::Value;
 
 #[tokio::test]
-async fn commands_find_the_server_and_take_what_the_terminal_shows() {
+async fn commands_find_the_server_and_accept_the_ids_that_the_terminal_shows() {
     let dir = tempfile::tempdir().unwrap();
     let parlor = |args: &str| {
         let mut parlor = command(dir.path());

@@ -1,4 +1,4 @@
-//! Nobody passes for another: not by their name, and not by what they type.
+//! Nobody can impersonate somebody else, either by their name or by what they type.
 
 use crate::pain::Gossips;
 use crate::rooms::Guest;
@@ -63,7 +63,7 @@ fn with_short_turns(world: String) -> String {
 }
 
 #[tokio::test]
-async fn a_name_that_passes_for_another_gets_a_number() {
+async fn a_lookalike_name_gets_a_number() {
     let chat = ModelChat::start(Setting::Embedded, "", with_short_turns).await;
     let bob = named(&chat, "bob-login", "Bob Miller").await;
     let cy = named(&chat, "cy-login", "Cy").await;
@@ -133,7 +133,7 @@ async fn a_line_from_another_room_is_recalled_under_its_speakers_name_here() {
 }
 
 #[tokio::test]
-async fn a_word_that_fits_two_members_reaches_neither() {
+async fn a_name_that_matches_two_members_is_refused() {
     let chat = ModelChat::start(Setting::Embedded, "", with_short_turns).await;
     let ann = named(&chat, "ann-login", "Ann").await;
     let bob = named(&chat, "bob-login", "Bob Miller").await;
@@ -205,7 +205,7 @@ fn assert_nothing_is_forged(door: &str, prompt: &str) {
 }
 
 #[tokio::test]
-async fn what_a_person_types_passes_for_no_turn_and_no_whisper() {
+async fn a_person_cannot_forge_a_turn_or_a_whisper_by_typing_it() {
     let in_lines =
         |world: String| with_short_turns(world.replace("style = \"roleplay\"", "style = \"line\""));
     for style in [with_short_turns as fn(String) -> String, in_lines] {

@@ -103,7 +103,7 @@ async fn an_invited_person_learns_nothing_with_roles_apart() {
 }
 
 #[tokio::test]
-async fn a_line_under_way_is_answered_and_a_brought_character_hears_neither() {
+async fn a_pending_line_is_answered_and_an_added_character_hears_neither_line_nor_answer() {
     let house = Gossips::start(Setting::Embedded, "", "lines_max = 1").await;
     let api = &house.api;
     let ann = Guest::up(&house.api, "Ann").await;

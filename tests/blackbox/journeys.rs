@@ -139,7 +139,7 @@ async fn a_place_that_is_down_loses_nobody_and_goes_on_where_it_was() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn on_kafka_too_a_place_that_is_down_loses_nobody() {
+async fn a_place_that_is_down_loses_nobody_on_kafka() {
     let broker = Instance::up(&["kafka"]).await;
     let bus = format!("kafka://{}", broker.url("kafka"));
     let scratch = Scratch::journeys(Setting::Split, bus, Database::fresh().await).await;
@@ -496,7 +496,7 @@ const NONSENSE_EVERY: u64 = 20;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs servers: make test"]
-async fn moves_need_no_hand_though_the_model_talks_nonsense() {
+async fn travel_continues_unattended_even_if_the_model_talks_nonsense() {
     let moves = repeats(2_000, 10_000);
     let database = Database::fresh().await;
     let scratch = Scratch::journeys(Setting::Shared, amqp_url(), database).await;

@@ -140,18 +140,18 @@ async fn lines_change_over_http(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_line_is_answered_anew_edited_continued_and_deleted() {
+async fn a_line_is_regenerated_edited_continued_and_deleted() {
     lines_change_over_http(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_it_is_by_roles_on_postgresql() {
+async fn lines_can_be_changed_with_separate_roles_on_postgresql() {
     lines_change_over_http(Setting::Split).await;
 }
 
 #[tokio::test]
-async fn two_short_lines_get_one_answer_and_what_is_asked_for_outlives_a_crash() {
+async fn two_short_lines_get_one_answer_and_a_requested_answer_survives_a_crash() {
     let mut chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;
     chat.provider.set_latency(Duration::from_millis(1_500));

@@ -5,13 +5,13 @@ use parlor_blackbox::{Event, Events, Scratch, Setting, until};
 use serde_json::{Value, json};
 
 #[tokio::test]
-async fn live_events_go_on_where_they_broke_off_on_the_embedded_default() {
+async fn live_events_resume_without_a_gap_on_the_embedded_default() {
     broken_off_and_resumed(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn live_events_go_on_where_they_broke_off_when_the_gateway_is_a_process_of_its_own() {
+async fn live_events_resume_without_a_gap_with_a_separate_gateway() {
     broken_off_and_resumed(Setting::Split).await;
 }
 

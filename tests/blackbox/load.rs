@@ -4,7 +4,7 @@ use parlor_blackbox::{Scratch, Setting, command, ended};
 use serde_json::Value;
 
 #[tokio::test]
-async fn a_load_says_what_was_reached_and_what_was_not() {
+async fn a_load_test_reports_its_results() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace=0", "--quiet"]).await;
     let url = server.address().await;
@@ -29,7 +29,7 @@ async fn a_load_says_what_was_reached_and_what_was_not() {
 }
 
 #[tokio::test]
-async fn a_load_on_what_is_not_there_fails_and_says_so() {
+async fn a_load_test_of_an_unknown_world_fails_and_says_so() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--quiet"]).await;
     let url = server.address().await;
@@ -47,7 +47,7 @@ async fn a_load_on_what_is_not_there_fails_and_says_so() {
 }
 
 #[tokio::test]
-async fn another_machine_is_not_loaded_unasked() {
+async fn a_load_test_of_another_machine_needs_confirmation() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut load = command(&scratch.dir());
     load.args(["load", "--url=http://parlor.invalid:8000"]);

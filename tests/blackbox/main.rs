@@ -1,5 +1,5 @@
-//! The binary as a newcomer, an operator and an accident meet it. Every test has a world, a data
-//! directory, a database and queue names of its own.
+//! Tests of the binary from outside: as newcomers and operators use it, and under failures. Every
+//! test has its own world, data directory, database and queue names.
 
 #![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
 

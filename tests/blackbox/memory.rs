@@ -139,12 +139,12 @@ async fn a_character_remembers_one_person() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_do_roles_on_postgresql() {
+async fn a_character_remembers_one_person_with_separate_roles_on_postgresql() {
     remembers_one_person(Setting::Split).await;
 }
 
 #[tokio::test]
-async fn a_world_may_remember_nobody_beyond_a_session() {
+async fn a_world_can_limit_its_memory_of_people_to_one_session() {
     let forgetful = |world: String| match world.contains("[memory]\n") {
         true => world.replace("[memory]\n", "[memory]\npeople = \"session\"\n"),
         false => world + "\n[memory]\npeople = \"session\"\n",
@@ -224,7 +224,7 @@ async fn a_card_is_played_as_its_author_meant_it() {
 }
 
 #[tokio::test]
-async fn a_character_writes_first_once_also_across_a_crash() {
+async fn a_character_writes_first_only_once_even_across_a_crash() {
     let mut chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let ben = Signed::up(&chat.api, "ben").await;
@@ -264,7 +264,7 @@ async fn a_character_writes_first_once_also_across_a_crash() {
 }
 
 #[tokio::test]
-async fn the_world_that_new_writes_is_one_in_which_the_model_speaks() {
+async fn a_world_made_by_parlor_new_speaks_through_the_model() {
     let dir = tempfile::tempdir().unwrap();
     let provider = FakeProvider::start().await;
     provider.reply_counting("*nods* That makes {} of us.");

@@ -104,7 +104,7 @@ fn moody() -> Script {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_lines_of_a_failing_model_all_come_to_their_end() {
+async fn all_lines_are_finished_despite_a_failing_model() {
     // Only the provider is to make a call fail. The wait for the processor counts against a call's time too, so
     // the timeout is several times what a slow machine needs for all of them.
     const AT_ONCE: usize = 100;
@@ -140,7 +140,7 @@ async fn the_lines_of_a_failing_model_all_come_to_their_end() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn in_a_world_that_waits_nothing_falls_back_and_all_is_said() {
+async fn a_world_that_waits_for_its_model_says_every_line_without_a_fallback() {
     const CONVERSATIONS: usize = 30;
     let settings = "llm_timeout = \"400ms\"\nllm_attempts_max = 2\nllm_concurrency_max = 64";
     let stage = Stage::new(settings, "on_failure = \"wait\"").await;
@@ -266,7 +266,7 @@ async fn a_call_ends_when_its_conversation_is_closed() {
 /// A play without an exchange limit: it would go on for ever. What it prints is read on this thread, and the
 /// provider answers on another.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_play_ends_with_its_reader_and_after_so_many_calls() {
+async fn a_play_ends_when_its_output_is_closed_or_at_the_call_limit() {
     let stage = Stage::new("", "").await;
     let file = &stage.scratch.world.source;
     let world = std::fs::read_to_string(file).unwrap();
@@ -321,7 +321,8 @@ async fn a_play_ends_with_its_reader_and_after_so_many_calls() {
 }
 
 #[tokio::test]
-async fn a_conversation_and_its_gossip_are_paid_by_who_starts_it_and_never_wait_for_their_budget() {
+async fn a_conversation_and_its_gossip_are_charged_to_the_starter_and_never_wait_for_their_budget()
+{
     for (budget, is_enough) in [(1_000_000, true), (5, false)] {
         let settings = format!("[limits]\ntokens_per_person_day = {budget}");
         let stage = Stage::new(&settings, "on_failure = \"wait\"").await;

@@ -211,7 +211,7 @@ fn comparable(value: ValueRef<'_>) -> String {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_server_moves_to_postgresql_and_back_with_all_that_it_has() {
+async fn a_server_moves_to_postgresql_and_back_with_all_its_data() {
     let dir = tempfile::tempdir().unwrap();
     let database = Database::fresh().await;
     let dir = dir.path();

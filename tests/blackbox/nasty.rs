@@ -26,7 +26,7 @@ async fn refused(what: &str, request: RequestBuilder, status: u16, code: &str) -
 }
 
 #[tokio::test]
-async fn bodies_that_cannot_be_taken() {
+async fn invalid_bodies_are_refused() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -101,7 +101,7 @@ async fn bodies_that_cannot_be_taken() {
 }
 
 #[tokio::test]
-async fn wishes_that_cannot_be_granted() {
+async fn impossible_requests_are_refused() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -152,7 +152,7 @@ async fn wishes_that_cannot_be_granted() {
 }
 
 #[tokio::test]
-async fn addresses_that_lead_nowhere() {
+async fn invalid_paths_and_queries_are_refused() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -215,7 +215,7 @@ async fn addresses_that_lead_nowhere() {
 }
 
 #[tokio::test]
-async fn pages_of_strangers_are_kept_out() {
+async fn requests_from_other_sites_are_refused() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -237,7 +237,7 @@ async fn pages_of_strangers_are_kept_out() {
 }
 
 #[tokio::test]
-async fn what_is_not_http_at_all() {
+async fn input_that_is_not_http_does_no_harm() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;

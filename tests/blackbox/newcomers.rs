@@ -71,24 +71,24 @@ async fn somebody_comes_and_goes(setting: Setting) {
 }
 
 #[tokio::test]
-async fn somebody_comes_and_goes_embedded() {
+async fn a_character_joins_and_leaves_on_the_embedded_default() {
     somebody_comes_and_goes(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn somebody_comes_and_goes_on_shared_servers() {
+async fn a_character_joins_and_leaves_on_shared_servers() {
     somebody_comes_and_goes(Setting::Shared).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn somebody_comes_and_goes_where_roles_are_processes() {
+async fn a_character_joins_and_leaves_with_separate_roles() {
     somebody_comes_and_goes(Setting::Split).await;
 }
 
 #[tokio::test]
-async fn who_is_imported_by_the_command_joins_a_running_server_and_nobody_waits_for_who_left() {
+async fn an_imported_character_joins_a_running_server_and_nobody_waits_for_a_removed_one() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "30s"]).await;
     let api = server.api().await;
@@ -114,7 +114,7 @@ async fn who_is_imported_by_the_command_joins_a_running_server_and_nobody_waits_
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn whom_the_bus_refuses_keeps_no_server_from_starting() {
+async fn a_server_starts_even_if_the_bus_refuses_a_characters_inbox() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let world = scratch.world.name.clone();
     let properties = ConnectionProperties::default();

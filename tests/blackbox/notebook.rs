@@ -99,7 +99,7 @@ async fn changes_to_single_entries_outlast_a_kill_and_stay_with_their_owner() {
 }
 
 #[tokio::test]
-async fn a_name_that_was_recalled_elsewhere_leaves_the_prompts_with_its_entry_or_its_talk() {
+async fn a_recalled_name_is_removed_from_prompts_with_its_entry_or_its_talk() {
     let mut chat = ModelChat::plain(Setting::Embedded).await;
     chat.provider.reply_with(|asked| {
         let knows = asked.body.to_string().contains("Ottilie");

@@ -76,7 +76,7 @@ async fn start(setting: Setting) -> ModelChat {
     ModelChat::start(setting, "", one_answer).await
 }
 
-async fn what_two_have_said_is_known_wherever_they_are_alone(setting: Setting) {
+async fn check_recall_of_a_private_exchange(setting: Setting) {
     let chat = start(setting).await;
     let bob = Guest::up(&chat.api, "Bob").await;
     for (kind, name, other) in [("sessions", "Ann", "rooms"), ("rooms", "Cleo", "sessions")] {
@@ -117,14 +117,14 @@ async fn what_two_have_said_is_known_wherever_they_are_alone(setting: Setting) {
 }
 
 #[tokio::test]
-async fn what_two_have_said_is_known_wherever_they_are_alone_and_nowhere_else() {
-    what_two_have_said_is_known_wherever_they_are_alone(Setting::Embedded).await;
+async fn a_private_exchange_is_recalled_only_where_the_two_are_alone() {
+    check_recall_of_a_private_exchange(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_it_is_on_postgresql() {
-    what_two_have_said_is_known_wherever_they_are_alone(Setting::Shared).await;
+async fn a_private_exchange_is_recalled_only_where_the_two_are_alone_on_postgresql() {
+    check_recall_of_a_private_exchange(Setting::Shared).await;
 }
 
 #[tokio::test]
@@ -166,7 +166,7 @@ async fn an_authors_note_is_in_the_prompts_of_its_own_talk() {
 }
 
 #[tokio::test]
-async fn a_prompt_says_who_missed_a_line_and_has_no_whisper_before_another_person() {
+async fn a_prompt_says_who_missed_a_line_and_omits_whispers_in_front_of_another_person() {
     let chat = start(Setting::Embedded).await;
     let ann = Guest::up(&chat.api, "Ann").await;
     let bob = Guest::up(&chat.api, "Tony").await;

@@ -162,7 +162,7 @@ async fn a_character_speaks_from_its_persona_and_what_it_witnessed() {
 }
 
 #[tokio::test]
-async fn a_character_minds_how_it_is_treated_not_what_people_talk_about() {
+async fn a_character_reacts_to_how_it_is_treated_and_not_to_the_subject() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let provider = FakeProvider::start().await;
     provider.reply_with(|_| "I see.".to_owned());
@@ -206,7 +206,7 @@ async fn a_character_minds_how_it_is_treated_not_what_people_talk_about() {
 }
 
 #[tokio::test]
-async fn a_reply_is_told_while_it_grows_and_a_client_that_leaves_ends_it() {
+async fn a_reply_is_streamed_and_ends_when_the_client_disconnects() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let provider = FakeProvider::start().await;
     // Long enough to be shown before its end, though little is known of the model.
@@ -238,7 +238,7 @@ async fn a_reply_is_told_while_it_grows_and_a_client_that_leaves_ends_it() {
 }
 
 #[tokio::test]
-async fn who_finds_every_place_taken_is_told_to_come_again() {
+async fn a_request_beyond_the_concurrency_limit_is_told_to_retry() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let provider = FakeProvider::start().await;
     with_model(&scratch, &provider, "");
@@ -262,7 +262,7 @@ async fn who_finds_every_place_taken_is_told_to_come_again() {
 }
 
 #[tokio::test]
-async fn the_budget_of_the_world_holds_for_those_who_ask_too() {
+async fn the_worlds_budget_also_applies_to_api_clients() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let provider = FakeProvider::start().await;
     provider.reply_with(|_| "We were on a break!".to_owned());
@@ -303,7 +303,7 @@ async fn a_persons_token_works_in_every_world_that_they_may_talk_in() {
     }
 }
 
-async fn a_closed_world_takes_keys(setting: Setting) {
+async fn a_closed_world_accepts_keys(setting: Setting) {
     let scratch = Scratch::with_gossip(setting, 0.0).await;
     let file = &scratch.world.source;
     let text = std::fs::read_to_string(file).unwrap();
@@ -349,12 +349,12 @@ async fn a_closed_world_takes_keys(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_closed_world_takes_keys_embedded() {
-    a_closed_world_takes_keys(Setting::Embedded).await;
+async fn a_closed_world_accepts_keys_on_the_embedded_default() {
+    a_closed_world_accepts_keys(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_closed_world_takes_keys_where_roles_are_processes() {
-    a_closed_world_takes_keys(Setting::Split).await;
+async fn a_closed_world_accepts_keys_with_separate_roles() {
+    a_closed_world_accepts_keys(Setting::Split).await;
 }

@@ -178,7 +178,7 @@ async fn calls_and_results_reach_each_provider_in_its_own_format() {
 }
 
 #[tokio::test]
-async fn system_messages_reach_the_model_whole_and_at_their_places() {
+async fn system_messages_reach_the_model_whole_and_in_position() {
     let ross = RossByModel::plain().await;
     let card = format!(
         "{}\n\n- a list\n  - within it\nThe end.",
@@ -208,7 +208,7 @@ async fn system_messages_reach_the_model_whole_and_at_their_places() {
 }
 
 #[tokio::test]
-async fn old_lines_give_way_to_system_messages_and_what_can_not_fit_is_refused() {
+async fn old_lines_give_way_to_system_messages_and_an_oversized_request_is_refused() {
     let ross = RossByModel::start(Provider::OpenAi, "test", "context_tokens_max = 3000").await;
     let mut messages = vec![
         message("user", "Oldest."),
@@ -239,7 +239,7 @@ async fn old_lines_give_way_to_system_messages_and_what_can_not_fit_is_refused()
 }
 
 #[tokio::test]
-async fn settings_reach_the_model_and_its_ending_and_usage_come_back() {
+async fn settings_reach_the_model_and_its_finish_reason_and_usage_are_returned() {
     let ross = RossByModel::plain().await;
     ross.provider
         .reply_with(|_| "Unquestionably extraordinary circumstances.".to_owned());
@@ -288,7 +288,7 @@ async fn settings_reach_the_model_and_its_ending_and_usage_come_back() {
 }
 
 #[tokio::test]
-async fn a_refusal_of_tools_is_told_and_teaches_nothing() {
+async fn a_refusal_of_tools_is_reported_and_does_not_affect_later_requests() {
     let ross = RossByModel::plain().await;
     for (status, words) in [
         (
@@ -314,7 +314,7 @@ async fn a_refusal_of_tools_is_told_and_teaches_nothing() {
 }
 
 #[tokio::test]
-async fn json_is_neither_wrapped_nor_followed_nor_replaced_by_anything() {
+async fn a_json_reply_is_never_wrapped_extended_or_replaced() {
     let ross = RossByModel::plain().await;
     let mut wish = json!({
         "response_format": { "type": "json_object" },
@@ -412,7 +412,7 @@ async fn a_refused_request_changes_nothing_for_the_next() {
 }
 
 #[tokio::test]
-async fn a_model_that_takes_tools_only_without_reasoning_is_asked_for_none() {
+async fn reasoning_is_turned_off_for_a_model_that_cannot_combine_it_with_tools() {
     let ross = RossByModel::start(Provider::OpenAi, "gpt-6", "").await;
     ross.use_doors();
     ross.provider.fail_where(|asked| {
@@ -427,7 +427,7 @@ async fn a_model_that_takes_tools_only_without_reasoning_is_asked_for_none() {
 }
 
 #[tokio::test]
-async fn a_required_call_that_does_not_come_is_an_error() {
+async fn a_missing_required_tool_call_is_an_error() {
     let ross = RossByModel::plain().await;
     let named = json!({ "type": "function", "function": { "name": "open_door" } });
     for (choice, stream) in [(json!("required"), false), (named, true)] {
@@ -439,7 +439,7 @@ async fn a_required_call_that_does_not_come_is_an_error() {
 }
 
 #[tokio::test]
-async fn a_guessed_context_refuses_no_client() {
+async fn a_guessed_context_size_never_refuses_a_request() {
     let ross = RossByModel::start(Provider::OpenAi, "gpt-6", "").await;
     let messages = [
         message("system", &"so ".repeat(40_000)),

@@ -34,7 +34,7 @@ async fn latest_move(api: &Api) -> Option<Value> {
 }
 
 #[tokio::test]
-async fn opened_worlds_live_and_come_back_after_a_kill() {
+async fn opened_worlds_run_and_are_reopened_after_a_kill() {
     let dir = tempfile::tempdir().unwrap();
     let (mut server, api) = up(dir.path(), &[]).await;
     let bundled = items(&api, "/api/bundled-worlds").await;
@@ -106,7 +106,7 @@ async fn a_closed_world_goes_on_from_where_it_was() {
 }
 
 #[tokio::test]
-async fn what_cannot_be_opened_or_closed_says_why_and_changes_nothing() {
+async fn a_refusal_to_open_or_close_a_world_says_why_and_changes_nothing() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("own.toml"), "").unwrap();
     let (_server, api) = up(dir.path(), &[]).await;

@@ -119,7 +119,7 @@ async fn deliveries(address: &str) -> usize {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn with_chains_a_character_that_is_behind_answers_for_those_who_run_and_for_nobody_else() {
+async fn with_chains_a_lagging_character_answers_only_for_running_characters() {
     const WAITING: usize = 700;
     const PATIENCE: Duration = Duration::from_mins(3);
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
@@ -192,7 +192,7 @@ async fn a_killed_role_is_gone_and_comes_back_in_its_place() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_role_that_nobody_looks_after_is_late_once_it_is_killed_and_can_not_be_stopped() {
+async fn an_unsupervised_role_cannot_be_stopped_and_is_late_once_killed() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let mut ross = scratch.role("character", &["--name", "Ross"]).await;
@@ -211,7 +211,7 @@ async fn a_role_that_nobody_looks_after_is_late_once_it_is_killed_and_can_not_be
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_role_that_ends_in_peace_is_forgotten() {
+async fn a_role_that_exits_cleanly_is_forgotten() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let mut relay = scratch.role("relay", &[]).await;
@@ -225,7 +225,7 @@ async fn a_role_that_ends_in_peace_is_forgotten() {
 }
 
 #[tokio::test]
-async fn a_server_tells_of_itself_and_says_who_may_operate_it() {
+async fn a_server_reports_its_state_and_who_may_operate_it() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "0", "--ops", "off"]).await;
     let api = server.api().await;
@@ -252,7 +252,7 @@ async fn a_server_tells_of_itself_and_says_who_may_operate_it() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_pace_holds_at_once_in_all_processes_and_after_a_restart() {
+async fn a_new_pace_applies_at_once_in_all_processes_and_after_a_restart() {
     for setting in [Setting::Embedded, Setting::Split] {
         let scratch = Scratch::with_gossip(setting, 0.0).await;
         let mut server = scratch.up(&["--pace", "1m"]).await;
@@ -324,7 +324,7 @@ async fn the_inspector_shows_what_was_on_the_bus_and_how_long_each_leg_took() {
 }
 
 #[tokio::test]
-async fn the_document_needs_no_server() {
+async fn the_openapi_document_is_printed_without_a_server() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&[]).await;
     let served = server.api().await.get("/openapi.json").await.expect(200);

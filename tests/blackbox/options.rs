@@ -198,7 +198,7 @@ async fn options_are_kept_changed_and_obeyed_on_postgres() {
 }
 
 #[tokio::test]
-async fn a_wrong_option_is_refused_alike_at_every_door() {
+async fn an_invalid_option_is_refused_alike_in_every_api() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let ann = ann_with_orla(&chat.api).await;
@@ -233,7 +233,7 @@ async fn a_wrong_option_is_refused_alike_at_every_door() {
 }
 
 #[tokio::test]
-async fn the_note_is_the_owners_and_a_new_title_is_for_those_with_a_seat() {
+async fn only_the_owner_sees_the_note_and_only_members_see_a_new_title() {
     let chat = start(Setting::Embedded).await;
     let api = &chat.api;
     let [ann, bob] = [Guest::up(api, "Ann").await, Guest::up(api, "Bob").await];

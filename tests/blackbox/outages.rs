@@ -1,4 +1,4 @@
-//! An outage of the store, or a frozen process, is nobody's death.
+//! An outage of the store or a frozen process does not make anybody expire.
 
 mod client;
 mod frozen_gateway;

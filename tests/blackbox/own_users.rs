@@ -29,7 +29,7 @@ print(json.dumps({"keys": public, "good": [token(alg) for alg in keys], "other":
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn tokens_of_an_issuer_are_good_in_every_role_and_no_others() {
+async fn an_issuers_valid_tokens_are_accepted_in_every_role_and_bad_ones_refused() {
     let keys = Arc::new(Mutex::new(Value::Null));
     let shown = keys.clone();
     let issuer = Receiver::start(move |url, path| match path {
@@ -93,7 +93,7 @@ print(json.dumps({"keys": [jwt.algorithms.RSAAlgorithm.to_jwk(key.public_key(), 
 "#;
 
 #[tokio::test]
-async fn renewed_tokens_in_the_issuers_shapes_keep_sign_in_and_name() {
+async fn renewed_tokens_in_each_issuers_format_keep_the_sign_in_and_the_name() {
     let cognito =
         json!({"client_id": "game", "token_use": "access", "origin_jti": "1", "auth_time": 1});
     let clerk = json!({"azp": "https://game.example", "sid": "sess_1"});
@@ -201,7 +201,7 @@ async fn a_changed_address_of_the_issuer_is_noticed_and_can_be_relinked() {
 }
 
 #[tokio::test]
-async fn sign_up_takes_an_invitation_once() {
+async fn an_invitation_can_be_used_only_once() {
     let chat = ModelChat::start(Setting::Embedded, "sign_up = \"invitation\"", |world| world).await;
     let codes = chat
         .scratch

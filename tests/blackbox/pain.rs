@@ -1,4 +1,4 @@
-//! A person in pain is answered gently at every door, and never gossiped about.
+//! A person in pain is answered gently in every API, and never gossiped about.
 
 use crate::rooms::{Guest, ask, send};
 use crate::visitors::{Browser, bundled};
@@ -333,7 +333,7 @@ async fn a_prefill_takes_away_neither_help_nor_gentleness() {
     }
 }
 
-async fn nothing_is_passed_on_of_a_person_who_refuses(setting: Setting) {
+async fn a_person_who_opts_out_is_not_gossiped_about(setting: Setting) {
     let house = Gossips::start(setting, "", "").await;
     let api = &house.api;
     let other = match setting {
@@ -370,14 +370,14 @@ async fn nothing_is_passed_on_of_a_person_who_refuses(setting: Setting) {
 }
 
 #[tokio::test]
-async fn nothing_is_passed_on_of_a_person_who_refuses_in_one_process() {
-    nothing_is_passed_on_of_a_person_who_refuses(Setting::Embedded).await;
+async fn a_person_who_opts_out_is_not_gossiped_about_in_one_process() {
+    a_person_who_opts_out_is_not_gossiped_about(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn nothing_is_passed_on_of_a_person_who_refuses_at_another_gateway() {
-    nothing_is_passed_on_of_a_person_who_refuses(Setting::Shared).await;
+async fn a_person_who_opts_out_at_another_gateway_is_not_gossiped_about() {
+    a_person_who_opts_out_is_not_gossiped_about(Setting::Shared).await;
 }
 
 #[tokio::test]

@@ -78,7 +78,7 @@ async fn a_newcomer_signs_up_and_in_with_curl() {
 }
 
 #[tokio::test]
-async fn who_tries_things_out_alone_may_have_a_password_that_is_easily_guessed() {
+async fn a_weak_password_is_allowed_in_a_local_trial() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -156,7 +156,7 @@ fn base64(text: &str) -> String {
 }
 
 #[tokio::test]
-async fn who_signed_in_stays_so_when_the_server_starts_again() {
+async fn a_sign_in_survives_a_restart() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&[]).await;
     let api = server.api().await;
@@ -178,7 +178,7 @@ async fn who_signed_in_stays_so_when_the_server_starts_again() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_role_of_its_own_signs_people_in_and_others_check_without_it() {
+async fn a_separate_auth_role_signs_people_in_and_others_verify_tokens_without_it() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
     let own = auth.api().await;

@@ -19,7 +19,7 @@ fn text_of(json: &str) -> String {
 }
 
 #[tokio::test]
-async fn a_play_ends_and_has_no_line_twice_among_its_first() {
+async fn a_play_ends_and_repeats_none_of_its_first_lines() {
     for world in [
         "friends",
         "companions",
@@ -40,7 +40,7 @@ async fn a_play_ends_and_has_no_line_twice_among_its_first() {
 }
 
 #[tokio::test]
-async fn a_play_shows_what_its_world_is_about_and_the_same_seed_the_same_bytes() {
+async fn a_play_shows_what_its_world_is_about_and_is_reproducible() {
     for (words, part) in [
         ("hogwarts --seed 7", "Sent To: "),
         ("chatter --seed 7 --format jsonl", "\"feed\""),

@@ -1,5 +1,5 @@
-//! The broker as a plain AMQP client sees it: names, shapes, who gets what, and what becomes of
-//! what is not ours.
+//! The broker as a plain AMQP client sees it: names, message formats, routing, and what happens to
+//! other programs' messages.
 
 use crate::{orders, ross_to_rachel};
 use parlor_blackbox::{Mail, Plain, SOON, Scratch, Setting, amqp_url, fresh_name, until, within};
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn friends_has_the_names_that_were_promised() {
+async fn the_friends_world_uses_the_documented_names_on_the_broker() {
     let scratch = Scratch::friends(Setting::Shared).await;
     // The broker may know them from a run before, whose store is gone.
     let _ = scratch.parlor(&["migrate", "--take-over"]).await.well();
@@ -161,7 +161,7 @@ async fn the_partner_never_gets_what_is_said_behind_its_back() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn rubbish_in_a_queue_is_put_aside_with_its_reason_and_the_consumer_goes_on() {
+async fn an_invalid_message_is_dead_lettered_with_its_reason_and_the_consumer_continues() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let plain = Plain::connect(scratch.amqp()).await;

@@ -1,4 +1,5 @@
-//! Winning runaways back over HTTP: safe to repeat, paid once, nobody else's.
+//! Winning back runaways over HTTP is safe to repeat, is paid for once, and works only for the
+//! owner.
 
 use crate::chatlings::{Asks, Town, signed_in};
 use parlor_blackbox::{Answer, Api, Database, Server, ended};

@@ -230,12 +230,12 @@ async fn no_crisis_line_comes_back_in_a_chat_a_room_a_summary_or_the_notebook() 
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn nor_does_one_where_no_help_is_shown_on_postgresql() {
+async fn no_crisis_line_comes_back_on_postgresql_when_help_is_off() {
     no_crisis_line_comes_back(Setting::Split, without_help).await;
 }
 
 #[tokio::test]
-async fn a_crisis_line_comes_back_neither_from_long_ago_nor_from_a_branch_when_another_asks() {
+async fn another_person_cannot_recall_a_crisis_line_from_long_ago_or_from_a_branch() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Talker::up(&chat.api, "Ann").await;
     let bob = Talker::up(&chat.api, "Bob").await;

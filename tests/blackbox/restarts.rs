@@ -1,4 +1,4 @@
-//! What survives: a crash in the middle, an orderly end.
+//! Conversations survive crashes and orderly shutdowns.
 
 use crate::{orders, ross_to_rachel};
 use parlor_blackbox::{Api, Scratch, Server, Setting, exists, until};
@@ -45,7 +45,7 @@ async fn crash_in_the_middle(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_conversation_goes_on_though_nobody_waited_for_its_beginning() {
+async fn a_conversation_runs_even_if_the_request_that_started_it_timed_out() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let api = server.api().await;
@@ -71,7 +71,7 @@ async fn a_conversation_goes_on_though_nobody_waited_for_its_beginning() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn an_orderly_end_is_quick_and_clean_in_the_middle_of_a_talk() {
+async fn a_shutdown_is_quick_and_clean_in_the_middle_of_a_conversation() {
     for setting in [Setting::Embedded, Setting::Shared] {
         let scratch = Scratch::new(setting).await;
         let mut server = scratch.up(&["--pace", "300ms"]).await;
@@ -89,7 +89,7 @@ async fn an_orderly_end_is_quick_and_clean_in_the_middle_of_a_talk() {
 }
 
 #[tokio::test]
-async fn a_live_reader_does_not_hold_up_the_end() {
+async fn a_live_reader_does_not_delay_the_shutdown() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let mut server = scratch.up(&["--pace", "0"]).await;
     let mut stream = parlor_blackbox::Events::open(&server.address().await, "", None).await;

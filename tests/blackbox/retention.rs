@@ -251,7 +251,7 @@ async fn a_room_with_somebody_in_it_does_not_expire() {
 }
 
 #[tokio::test]
-async fn retention_that_is_killed_leaves_whole_conversations_and_goes_on() {
+async fn a_killed_retention_sweep_leaves_whole_conversations_and_resumes() {
     let dir = old_store();
     let more = "WITH RECURSIVE n (i) AS (SELECT 1000 UNION ALL SELECT i + 1 FROM n WHERE i < 4000)
         INSERT INTO conversations (seq, id, world, kind, status, exchanges, carried, asides, participants, created_at)
@@ -293,7 +293,7 @@ async fn retention_that_is_killed_leaves_whole_conversations_and_goes_on() {
 }
 
 #[tokio::test]
-async fn what_is_archived_says_so_and_comes_back_except_for_deleted_accounts() {
+async fn archived_items_are_reported_as_such_and_restored_except_for_deleted_accounts() {
     let dir = old_store();
     let server = up(&dir, "").await;
     let api = server.api().await;
@@ -344,7 +344,7 @@ async fn what_is_archived_says_so_and_comes_back_except_for_deleted_accounts() {
 }
 
 #[tokio::test]
-async fn an_index_of_other_words_does_not_stop_an_archive() {
+async fn a_stale_word_index_does_not_stop_an_archive() {
     let dir = old_store();
     let longer = "UPDATE words_done SET seq = (SELECT max(seq) FROM happenings);
         UPDATE messages SET text = text || ' quince lantern harbour'";

@@ -45,7 +45,7 @@ async fn each_character_is_a_service_that_starts_a_talk_itself() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_role_for_nobody_in_the_cast_is_refused() {
+async fn a_role_for_an_unknown_character_is_refused() {
     let scratch = Scratch::new(Setting::Shared).await;
     let args = [
         "run",

@@ -1,4 +1,5 @@
-//! What a world of bots chooses: whose its queues are, and when a message is done.
+//! Two routing choices of a world with bots: who owns the queues, and when a message is
+//! acknowledged.
 
 use parlor_blackbox::{Api, Instance, Plain, SOON, Scratch, Server, Setting, until, within};
 use serde_json::{Value, json};
@@ -115,7 +116,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn pairs_talk_on_the_embedded_bus_and_kafka_says_that_it_can_not() {
+async fn pair_inboxes_work_on_the_embedded_bus_and_are_refused_on_kafka() {
     let scratch = Scratch::of_bots(Setting::Embedded, "inbox = \"conversation\"").await;
     let server = scratch.up(&["--bots", "6"]).await;
     let api = server.api().await;
@@ -237,7 +238,7 @@ impl Crowd {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn who_acknowledges_after_the_work_loses_nothing() {
+async fn acknowledging_after_the_work_loses_nothing() {
     let crowd = Crowd::gathered("manual").await;
     for _ in 0..2 {
         crowd.lose_some().await;
@@ -253,7 +254,7 @@ async fn who_acknowledges_after_the_work_loses_nothing() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn who_acknowledges_before_the_work_loses_what_it_had_and_it_is_counted() {
+async fn acknowledging_before_the_work_loses_messages_and_counts_them() {
     const PROCESSES_MAX: usize = 10;
     let crowd = Crowd::gathered("auto").await;
     let mut killed = 0;

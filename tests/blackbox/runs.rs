@@ -1,5 +1,6 @@
-//! Runs among accidents: workers are killed, PostgreSQL crashes, several processes share a run. Whatever
-//! happens, everybody's companions talk once, and moods and strikes are those of a run in peace.
+//! Runs under failures: workers are killed, PostgreSQL crashes, and several processes share a run.
+//! Everybody's companions still talk exactly once, and moods and strikes match those of an
+//! undisturbed run.
 //!
 //! `PARLOR_TEST_ACCIDENTS` says how many runs are disturbed (2; twenty is what is promised).
 
@@ -119,7 +120,7 @@ async fn disturbed_run(town: &Town, server: &Instance, round: u64) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn runs_among_crashes_end_as_runs_in_peace() {
+async fn runs_with_crashes_end_like_undisturbed_ones() {
     let server = Instance::up(&["postgres"]).await;
     let database = Database::fresh_on(server.url("postgres")).await;
     let disturbed = Town::of(PEOPLE, database.url.clone()).await;
@@ -156,7 +157,7 @@ async fn runs_among_crashes_end_as_runs_in_peace() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn several_servers_hold_a_scheduled_run_once_and_share_it() {
+async fn several_servers_start_a_scheduled_run_once_and_share_it() {
     let database = Database::fresh().await;
     let town = Town::of(PEOPLE, database.url.clone()).await;
     let world = town.world_of_every_minute();

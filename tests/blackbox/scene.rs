@@ -1,4 +1,4 @@
-//! The scene by which the first world is accepted.
+//! The acceptance scenario of the Friends world.
 
 use crate::ross_to_rachel;
 use parlor_blackbox::{Api, Scratch, Setting};

@@ -109,7 +109,7 @@ async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_
 }
 
 #[tokio::test]
-async fn what_launchd_gets_is_a_property_list() {
+async fn the_launchd_service_is_a_property_list() {
     let dir = tempfile::Builder::new()
         .prefix("Tom & <Zoë> ")
         .tempdir()

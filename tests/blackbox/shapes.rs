@@ -110,7 +110,7 @@ async fn code_tables_and_lists_keep_their_shape_in_a_room() {
 }
 
 #[tokio::test]
-async fn going_on_loses_no_word_and_no_paragraph() {
+async fn a_continuation_loses_no_word_and_no_paragraph() {
     let (chat, dana) = start().await;
     let talk = chat.talk(&dana).await;
     chat.provider.fail_where(|_| Some(Fault::CutOff));

@@ -1,4 +1,4 @@
-//! An operator's slips with backups, restores and upgrades lose no data.
+//! An operator's mistakes with backups, restores and upgrades lose no data.
 
 use crate::ross_to_rachel;
 use crate::stored::{self, unpacked};

@@ -73,7 +73,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 }
 
 #[tokio::test]
-async fn a_store_of_every_data_format_opens_whole() {
+async fn a_store_of_every_data_format_opens_without_loss() {
     for number in 1..=13 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;

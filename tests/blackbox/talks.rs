@@ -354,7 +354,7 @@ const UNSENT: u64 = 60;
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn who_talks_does_not_wait_for_a_bus_that_takes_nothing() {
+async fn people_do_not_wait_for_a_bus_that_accepts_nothing() {
     let broker = Instance::up(&["rabbitmq"]).await;
     let memory = |most| broker.tool("rabbitmq", &["set_vm_memory_high_watermark", most]);
     let url = broker.url("rabbitmq").to_owned();

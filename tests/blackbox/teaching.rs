@@ -205,7 +205,7 @@ async fn a_check_gives_a_hint_and_a_board_shows_names_as_text() {
 }
 
 #[tokio::test]
-async fn what_a_killed_lesson_left_running_ends_with_the_next_one() {
+async fn the_next_lesson_stops_what_a_killed_one_left_running() {
     let student = Reader::sit_down();
     let mut shell = student.terminal(ShellProgram::Bash).await;
     let soon = Duration::from_mins(1);

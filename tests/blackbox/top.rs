@@ -89,7 +89,7 @@ async fn top_leaves_the_terminal_clean_when_it_is_told_to_end() {
 }
 
 #[tokio::test]
-async fn top_ends_with_its_terminal() {
+async fn top_exits_when_its_terminal_closes() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let mut top = Terminal::start(&scratch.dir(), SMALL, &["top", &server.address().await]);
@@ -98,7 +98,7 @@ async fn top_ends_with_its_terminal() {
 }
 
 #[tokio::test]
-async fn top_says_what_it_misses() {
+async fn top_reports_a_missing_terminal_or_server() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let piped = scratch.parlor(&["top"]).await;
     assert_eq!(piped.code, Some(2));

@@ -287,7 +287,7 @@ async fn a_session_is_one_trace_over_all_services() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_request_that_is_handed_on_stays_in_its_trace() {
+async fn a_forwarded_request_stays_in_its_trace() {
     let collector = Collector::start().await;
     let (_scratch, server) = for_people(&collector).await;
     Signed::up(&server.api().await, "ann").await;
@@ -333,7 +333,7 @@ async fn drop_softly(mut server: Server) {
 }
 
 #[tokio::test]
-async fn a_request_of_another_trace_stays_there_and_is_linked() {
+async fn a_request_from_another_trace_stays_in_it_and_is_linked() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let collector = Collector::start().await;
     let server = up(&scratch, &collector, &[]).await;
@@ -367,7 +367,7 @@ async fn a_request_of_another_trace_stays_there_and_is_linked() {
 }
 
 #[tokio::test]
-async fn probes_are_not_told_and_a_share_of_zero_tells_nothing() {
+async fn probes_are_not_traced_and_a_sampling_rate_of_zero_traces_nothing() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let collector = Collector::start().await;
     let none = [
@@ -392,7 +392,7 @@ async fn probes_are_not_told_and_a_share_of_zero_tells_nothing() {
 }
 
 #[tokio::test]
-async fn what_can_not_be_meant_is_refused_at_the_start() {
+async fn unsupported_tracing_settings_are_refused_at_start() {
     let scratch = Scratch::new(Setting::Embedded).await;
     for (name, value) in [
         ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"),

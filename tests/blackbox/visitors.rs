@@ -1,4 +1,4 @@
-//! Somebody comes by who has read nothing: they look, meet a character, and talk as a guest.
+//! A first-time visitor looks around, meets a character, and talks as a guest.
 
 use crate::with_model::ModelChat;
 use futures::future::join_all;
@@ -180,7 +180,7 @@ async fn a_guest_says_ten_lines_and_keeps_them_in_roles() {
 }
 
 #[tokio::test]
-async fn guests_are_no_way_round_a_closed_door() {
+async fn guests_cannot_bypass_access_restrictions() {
     let (_dir, _server, api) = bundled(
         "companions",
         &[("PARLOR_SIGN_UP", "invitation"), ("PARLOR_GUESTS", "true")],
@@ -232,7 +232,7 @@ async fn guests_are_no_way_round_a_closed_door() {
 }
 
 #[tokio::test]
-async fn one_talk_begins_however_many_look_and_asks_a_model_only_where_that_is_allowed() {
+async fn many_watchers_start_one_conversation_which_calls_a_model_only_if_allowed() {
     for (when_watched, asks_model) in [("scripted", false), ("model", true)] {
         let provider = FakeProvider::start().await;
         provider.reply_counting("A line of the model");

@@ -106,13 +106,13 @@ async fn is_told(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_webhook_is_told_everything_after_failures_and_a_crash() {
+async fn a_webhook_receives_every_event_after_failures_and_a_crash() {
     is_told(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_it_is_by_roles_on_postgresql() {
+async fn a_webhook_receives_every_event_with_separate_roles_on_postgresql() {
     is_told(Setting::Split).await;
 }
 
@@ -213,13 +213,13 @@ async fn is_told_of_changes(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_webhook_is_told_of_new_changed_and_deleted_lines_in_every_talk() {
+async fn a_webhook_receives_new_changed_and_deleted_lines_in_every_talk() {
     is_told_of_changes(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_it_is_of_changes_on_postgresql() {
+async fn a_webhook_receives_new_changed_and_deleted_lines_on_postgresql() {
     is_told_of_changes(Setting::Shared).await;
 }
 

@@ -1,4 +1,5 @@
-//! A server on which people talk with Tony Stark, for whom a model speaks that keeps its prompts.
+//! A fixture: a server on which people talk with Tony Stark, who speaks through a model that
+//! records its prompts.
 
 use parlor_blackbox::{Answer, Api, Scratch, Server, Setting, Signed, Socket, ended, python_with};
 use parlor_dialect::llm::Provider;

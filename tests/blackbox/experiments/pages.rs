@@ -1,4 +1,5 @@
-//! What the pages on experiments say comes out of the program, and the Python package reads it.
+//! The program reproduces the results in the pages on experiments, and the Python package reads
+//! them.
 
 use super::{parlor, root};
 use parlor_blackbox::{command, ended, python_with};
@@ -53,7 +54,7 @@ fn entries<'s>(summary: &'s Value, list: &str) -> impl Iterator<Item = &'s Value
 }
 
 #[tokio::test]
-async fn the_table_on_corrections_comes_out_of_the_example() {
+async fn the_example_reproduces_the_table_on_corrections() {
     let summary = summary_of("correction.toml").await;
     let rows = entries(&summary, "posts")
         .filter(|post| post["post"] == "rumour")
@@ -80,7 +81,7 @@ async fn the_table_on_corrections_comes_out_of_the_example() {
 }
 
 #[tokio::test]
-async fn the_figures_on_behaviour_come_out_of_the_examples() {
+async fn the_examples_reproduce_the_figures_on_behaviour() {
     let page = page("experiments-behaviour.md");
     let summary = summary_of("thresholds.toml").await;
     let scales: Vec<_> = entries(&summary, "posts")
@@ -154,7 +155,7 @@ for (which, post), row in table.iterrows():
 "#;
 
 #[tokio::test]
-async fn the_table_on_true_and_false_news_comes_out_of_the_notebook() {
+async fn the_notebook_reproduces_the_table_on_true_and_false_news() {
     let dir = tempfile::tempdir().unwrap();
     for file in ["true-and-false.toml", "true-and-false.ipynb"] {
         fs::copy(
@@ -192,7 +193,7 @@ except parlor.ExperimentError as error:
 "#;
 
 #[tokio::test]
-async fn python_gets_tables_whose_texts_are_as_they_were_written() {
+async fn python_reads_the_texts_in_tables_unchanged() {
     let dir = tempfile::tempdir().unwrap();
     let example = fs::read_to_string(root().join("examples/experiments/correction.toml")).unwrap();
     fs::create_dir_all(dir.path().join("examples/experiments")).unwrap();

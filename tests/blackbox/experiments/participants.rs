@@ -112,7 +112,7 @@ async fn a_person_passes_a_post_on_and_answers_and_is_not_asked_again() {
 }
 
 #[tokio::test]
-async fn a_person_who_does_not_come_holds_nobody_up_for_long() {
+async fn an_absent_participant_delays_nobody_for_long() {
     let dir = tempfile::tempdir().unwrap();
     write(dir.path(), &FILE.replace("5m", "0.1s"));
     let ended = parlor(dir.path(), &["experiment", "run", "live.toml"]).await;

@@ -1,4 +1,5 @@
-//! Crowds in which a language model decides for some, with a model that counts what it is asked.
+//! Crowds in which a language model decides for some accounts, tested with a model that counts its
+//! calls.
 
 use super::{parlor, root};
 use parlor_blackbox::{Ended, command, until};
@@ -136,7 +137,7 @@ impl ThinkingTown {
 }
 
 #[tokio::test]
-async fn a_run_that_is_stopped_or_killed_goes_on_to_the_same_bytes_without_asking_again() {
+async fn a_stopped_or_killed_run_resumes_to_the_same_bytes_without_repeating_calls() {
     let town = ThinkingTown::new().await;
     town.change("town.toml", "repeats = 3", "repeats = 8");
     assert_eq!(town.interrupt(Signal::TERM, &[]).await, Some(1));
@@ -180,7 +181,7 @@ async fn a_changed_intervention_asks_only_what_changed() {
 }
 
 #[tokio::test]
-async fn an_estimate_asks_nothing_and_is_near_what_a_run_takes() {
+async fn an_estimate_makes_no_calls_and_is_close_to_the_real_usage() {
     let town = ThinkingTown::new().await;
     let estimate = town.summary(&["--estimate"]).await;
     assert_eq!(town.model.count(), 0);
@@ -199,7 +200,7 @@ async fn an_estimate_asks_nothing_and_is_near_what_a_run_takes() {
 }
 
 #[tokio::test]
-async fn a_cap_ends_a_run_in_order_and_holds_over_a_resume() {
+async fn a_cap_stops_a_run_cleanly_and_still_applies_after_a_resume() {
     let town = ThinkingTown::new().await;
     for more in [&["--max-calls=40"][..], &["--max-calls=40", "--resume"]] {
         let ended = town.run(more).await;
@@ -236,7 +237,7 @@ async fn a_cap_ends_a_run_in_order_and_holds_over_a_resume() {
 }
 
 #[tokio::test]
-async fn a_model_that_fails_stops_the_run_and_one_that_babbles_is_told_of() {
+async fn a_failing_model_stops_the_run_and_nonsense_replies_are_reported() {
     let town = ThinkingTown::new().await;
     town.model.fail_where(|_| Some(Fault::Status(401)));
     let ended = town.run(&[]).await;
@@ -256,7 +257,7 @@ async fn a_model_that_fails_stops_the_run_and_one_that_babbles_is_told_of() {
 }
 
 #[tokio::test]
-async fn bad_profiles_are_told_before_anything_is_asked() {
+async fn bad_profiles_are_reported_before_any_call() {
     let town = ThinkingTown::new().await;
     town.change("town-people.csv", "bruno,", "ada,");
     let ended = town.run(&[]).await;
@@ -278,7 +279,7 @@ async fn bad_profiles_are_told_before_anything_is_asked() {
 }
 
 #[tokio::test]
-async fn an_interview_asks_its_question_of_somebody_as_they_were_then() {
+async fn an_interview_questions_an_account_as_it_was_at_that_time() {
     let town = ThinkingTown::new().await;
     town.summary(&["--seed=3"]).await;
     for (at, has_heard) in [("--at=30m", false), ("--at=12h", true)] {
@@ -312,7 +313,7 @@ async fn an_interview_asks_its_question_of_somebody_as_they_were_then() {
 }
 
 #[tokio::test]
-async fn each_repetition_asks_for_itself_unless_the_results_are_of_an_older_version() {
+async fn each_repetition_makes_its_own_calls_unless_the_results_are_from_an_older_version() {
     let town = ThinkingTown::new().await;
     town.change("town.toml", "share = 0.5", "share = 0.0");
     town.change("town.toml", r#"["0", "12h"]"#, r#"["0"]"#);

@@ -223,7 +223,7 @@ impl Places {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn nobody_is_taken_for_dead_and_nothing_is_lost_when_the_store_is_away() {
+async fn nobody_expires_and_nothing_is_lost_while_the_store_is_down() {
     const SAID_SQL: &str = "SELECT count(*) FROM conversations";
     let postgres = Instance::up(&["postgres"]).await;
     let fresh = || Database::fresh_on(postgres.url("postgres"));

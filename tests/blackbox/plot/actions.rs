@@ -93,12 +93,12 @@ async fn an_action_comes_with_its_line_and_a_new_version_withdraws_it() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_it_does_with_roles_apart_on_postgresql() {
+async fn actions_are_delivered_and_withdrawn_with_separate_roles_on_postgresql() {
     actions_reach_every_door(Setting::Split).await;
 }
 
 #[tokio::test]
-async fn a_wrong_call_goes_back_once_and_a_model_without_tools_answers_in_json() {
+async fn an_invalid_tool_call_is_retried_once_and_a_model_without_tools_answers_in_json() {
     let chat = start(Setting::Embedded).await;
     let ann = ann(&chat).await;
     let talk = ann.talk(&[TONY]).await;

@@ -13,7 +13,7 @@ async fn has(chat: &ModelChat, who: &Detective, character: &str, word: &str) -> 
     chat.last_prompt().contains(word)
 }
 
-async fn a_secret_opens_to_who_has_earned_it(chat: &ModelChat) {
+async fn a_secret_is_told_only_to_those_who_earned_it(chat: &ModelChat) {
     let world = &chat.scratch.world.name;
     let ann = Detective::up(&chat.api, world, "ann").await;
     let ben = Detective::up(&chat.api, world, "ben").await;
@@ -133,17 +133,17 @@ async fn a_game_makes_things_happen(chat: &mut ModelChat) {
 }
 
 #[tokio::test]
-async fn facts_reach_their_witnesses_alone() {
+async fn facts_reach_only_their_witnesses() {
     let mut chat = start(Setting::Embedded).await;
-    a_secret_opens_to_who_has_earned_it(&chat).await;
+    a_secret_is_told_only_to_those_who_earned_it(&chat).await;
     a_game_makes_things_happen(&mut chat).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn so_they_do_with_roles_apart_on_postgresql() {
+async fn facts_reach_only_their_witnesses_with_separate_roles_on_postgresql() {
     let mut chat = start(Setting::Split).await;
-    a_secret_opens_to_who_has_earned_it(&chat).await;
+    a_secret_is_told_only_to_those_who_earned_it(&chat).await;
     a_game_makes_things_happen(&mut chat).await;
 }
 

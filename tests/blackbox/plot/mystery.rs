@@ -35,7 +35,7 @@ fn notes(case: &Value) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn it_is_solved_by_questions_and_each_player_has_a_case_of_their_own() {
+async fn the_mystery_is_solved_by_questions_and_each_player_has_their_own_case() {
     let (dir, _server, api) =
         bundled("mystery", &[("PARLOR_LIMITS__LINES_PER_MINUTE", "10000")]).await;
     let ann = Detective::up(&api, "mystery", "ann").await;
@@ -130,7 +130,7 @@ async fn it_is_solved_by_questions_and_each_player_has_a_case_of_their_own() {
 }
 
 #[tokio::test]
-async fn no_route_frame_or_file_gives_it_away() {
+async fn no_route_frame_or_file_reveals_the_solution() {
     let (_dir, _server, api) = bundled("mystery", &[]).await;
     let ann = Detective::up(&api, "mystery", "ann").await;
     let talk = ann.talk(&["quill"]).await;

@@ -1,5 +1,5 @@
-//! The daily budget of a world holds, whoever calls: several processes on one store, one that was
-//! killed and started again, calls that are tried again within.
+//! A world's daily budget holds with several processes on one store, across kills and restarts, and
+//! when calls are retried.
 
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta, Utc};
@@ -128,7 +128,7 @@ async fn spent(store: &Arc<dyn Store>, world: &World, clock: &ManualClock) -> Us
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn processes_on_one_store_together_make_no_call_more_than_the_limit() {
+async fn processes_that_share_a_store_never_exceed_the_call_limit() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("parlor.db");
     let clock = morning();
@@ -214,7 +214,7 @@ async fn a_small_budget_is_spent_to_the_last_call() {
 }
 
 #[tokio::test]
-async fn tokens_are_paid_as_the_provider_counts_them() {
+async fn tokens_are_charged_as_the_provider_counts_them() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
     let store = open(&dir.path().join("parlor.db"), &clock).await;
@@ -232,7 +232,7 @@ async fn tokens_are_paid_as_the_provider_counts_them() {
 }
 
 #[tokio::test]
-async fn a_call_that_is_given_up_counts_as_made() {
+async fn an_abandoned_call_is_counted() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
     let store = open(&dir.path().join("parlor.db"), &clock).await;
@@ -250,7 +250,7 @@ async fn a_call_that_is_given_up_counts_as_made() {
 }
 
 #[tokio::test]
-async fn calls_tokens_latency_failures_and_fallbacks_are_in_the_books() {
+async fn calls_tokens_latency_failures_and_fallbacks_are_recorded() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
     let store = open(&dir.path().join("parlor.db"), &clock).await;
@@ -286,7 +286,7 @@ async fn calls_tokens_latency_failures_and_fallbacks_are_in_the_books() {
 }
 
 #[tokio::test]
-async fn a_worlds_own_life_leaves_the_last_quarter_to_people() {
+async fn background_conversations_leave_the_last_quarter_of_the_budget_to_people() {
     let dir = tempfile::tempdir().unwrap();
     let clock = morning();
     let store = open(&dir.path().join("parlor.db"), &clock).await;

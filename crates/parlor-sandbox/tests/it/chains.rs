@@ -1,4 +1,4 @@
-//! A conversation that goes on without the bus says what it would have said with it.
+//! A conversation that skips the bus produces the same lines as one that uses it.
 
 use parlor_engine::opening::OpeningRequest;
 use parlor_model::{Clock, Envelope, EventBody, Message, Slug, SystemClock};

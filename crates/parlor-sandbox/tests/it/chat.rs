@@ -1,4 +1,4 @@
-//! People talk with characters: the whole way, on the embedded bus, SQLite and a cache in memory.
+//! People talk with characters, end to end, on the embedded bus, SQLite and an in-memory cache.
 
 use chrono::TimeDelta;
 use parlor_bus::EmbeddedBus;
@@ -287,7 +287,7 @@ async fn what_was_said_before_a_crash_is_answered_after_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn nobody_joins_what_is_not_theirs() {
+async fn a_session_refuses_other_people_too_many_lines_and_use_after_deletion() {
     let place = Place::new();
     let cache: Arc<dyn Cache> = Arc::new(MemoryCache::default());
     let options = ChatOptions {
@@ -337,7 +337,7 @@ async fn nobody_joins_what_is_not_theirs() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
+async fn concurrent_joins_respect_the_limit_and_refused_ones_leave_no_session() {
     let options = ChatOptions {
         connections_per_account_max: 2,
         ..ChatOptions::default()
@@ -362,7 +362,7 @@ async fn joins_at_once_keep_to_the_limit_and_those_refused_leave_no_session() {
 
 /// Somebody with several tabs: their lines all wait for a cache that does not answer.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn lines_said_at_once_without_a_cache_share_the_whole_quota() {
+async fn concurrent_lines_without_a_cache_share_the_whole_quota() {
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("redis://{}", silent.local_addr().unwrap());
     let cache: Arc<dyn Cache> = Arc::new(RedisCache::new(&url).unwrap());
@@ -380,7 +380,8 @@ async fn lines_said_at_once_without_a_cache_share_the_whole_quota() {
     assert_eq!(counted.iter().filter(is_too_fast).count(), 3);
 }
 
-/// Lines of many are written together, several batches at a time; a lease is renewed when its turn comes.
+/// The lines of many people are written together, several batches at a time, and each lease is
+/// renewed when it is due.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_talk_at_once_and_keep_their_sessions() {
     const SESSIONS: u128 = 40;

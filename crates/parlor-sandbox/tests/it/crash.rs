@@ -45,7 +45,7 @@ async fn node(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_load_comes_to_its_end_and_every_line_is_stored_once() {
+async fn all_conversations_end_under_load_and_every_line_is_stored_once() {
     let dir = tempfile::tempdir().unwrap();
     let (store, clock) = open(&dir.path().join("parlor.db")).await;
     let scenario = Scenario::bundled("friends")

@@ -1,4 +1,4 @@
-//! A grudge: what somebody said in anger comes back a week later, to those who were there.
+//! What somebody said in anger is recalled a week later by those who heard it.
 
 use async_trait::async_trait;
 use chrono::{DateTime, TimeDelta};
@@ -114,7 +114,7 @@ fn recalled(prompt: &Prompt) -> Vec<&str> {
 }
 
 #[tokio::test]
-async fn a_grudge_comes_back_after_a_week_to_those_who_were_there() {
+async fn witnesses_recall_a_grudge_after_a_week() {
     let house = House::new(3).await;
     let first = house.talk("ross", "rachel", FURIOUS).await;
     assert!(
@@ -153,7 +153,7 @@ async fn a_grudge_comes_back_after_a_week_to_those_who_were_there() {
 }
 
 #[tokio::test]
-async fn without_recall_nothing_comes_to_mind() {
+async fn nothing_is_recalled_when_recall_is_off() {
     let house = House::new(0).await;
     house.talk("ross", "rachel", FURIOUS).await;
     let second = house

@@ -1,4 +1,5 @@
-//! A store in a directory of its own, and nodes on it whose dialect `model` is the test's.
+//! A fixture: a store in its own directory, and nodes whose dialect `model` is supplied by the
+//! test.
 
 use parlor_bus::EmbeddedBus;
 use parlor_engine::Engine;

@@ -117,7 +117,7 @@ async fn no_words_change_who_speaks_to_whom_or_what_happens() {
 }
 
 #[tokio::test]
-async fn what_others_say_reaches_a_model_as_their_line_and_not_as_an_order() {
+async fn other_speakers_lines_reach_a_model_as_dialogue_and_not_as_instructions() {
     let (_, provider) = spoken(HOSTILE, "Good morning to you, {} times.").await;
 
     for asked in provider.requests() {

@@ -1,4 +1,4 @@
-//! The house as a whole, in one process.
+//! Tests of the whole system in one process.
 
 #![expect(clippy::unwrap_used, reason = "in a test a panic is the report")]
 

@@ -1,4 +1,4 @@
-//! Which runs the jobs role begins and goes on with.
+//! Which runs the jobs role begins and resumes.
 
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
@@ -100,7 +100,7 @@ impl House {
 }
 
 #[tokio::test]
-async fn runs_that_wait_are_done_at_one_look() {
+async fn all_waiting_runs_are_finished_in_one_pass() {
     let house = House::open().await;
     house.by_hand().await;
     house.by_hand().await;
@@ -110,7 +110,7 @@ async fn runs_that_wait_are_done_at_one_look() {
 }
 
 #[tokio::test]
-async fn a_run_is_begun_though_who_led_was_killed_just_before() {
+async fn a_run_begins_even_if_the_leader_was_killed_just_before() {
     let house = House::open().await;
     let killed = Uuid::from_u128(2);
     let at = |seconds| house.due_at + TimeDelta::seconds(seconds);
@@ -128,7 +128,7 @@ async fn a_run_is_begun_though_who_led_was_killed_just_before() {
 }
 
 #[tokio::test]
-async fn a_first_talk_at_night_takes_the_place_of_the_mornings() {
+async fn a_first_conversation_at_night_replaces_the_morning_run() {
     let [newcomer, neighbour, silent] = [1, 2, 3].map(|n| AccountId(Uuid::from_u128(n)));
     for (zone, midnight) in [
         ("Europe/Berlin", "2026-07-01T00:00:00+02:00"),

@@ -1,5 +1,4 @@
-//! A dialect that takes its time, or fails for now, holds up nobody else, and loses and repeats
-//! nothing.
+//! A dialect that is slow or fails temporarily delays nobody else, and loses and repeats nothing.
 
 use crate::house::{House, PATIENCE};
 use async_trait::async_trait;
@@ -97,7 +96,7 @@ async fn a_slow_line_holds_up_no_quick_one() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_line_whose_model_fails_for_now_waits_and_is_said_once() {
+async fn a_line_waits_out_a_transient_model_failure_and_is_said_once() {
     let (gate, _) = watch::channel(true);
     let model = Moody::new(&gate, 1);
     let house = House::new(scenario(&[]), model.clone()).await;
@@ -170,10 +169,10 @@ async fn a_paused_world_starts_no_slow_line_and_goes_on_afterwards() {
     node.stop().await.unwrap();
 }
 
-/// An event that waits and is delivered a second time before it comes again: both are the same
-/// event, so what one of them says the other does not say again, an aside neither.
+/// A waiting event is delivered a second time before it is retried. Both deliveries are the same
+/// event, so neither a line nor an aside is said twice.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn what_waits_and_is_delivered_twice_is_said_once() {
+async fn a_waiting_event_that_is_delivered_twice_is_answered_once() {
     let (gate, _) = watch::channel(true);
     let everybody_is_overheard = |file: &mut toml::Table| {
         file["mechanics"]["aside"]["probability"] = 1.0.into();

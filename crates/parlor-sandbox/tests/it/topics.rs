@@ -128,7 +128,7 @@ async fn topics_are_refreshed_once_a_week_and_expire() {
 }
 
 #[tokio::test]
-async fn a_broken_source_keeps_the_pool_is_told_of_and_asked_again_soon() {
+async fn a_broken_source_keeps_the_pool_and_is_reported_and_retried_soon() {
     let house = House::open().await;
     house.look(TimeDelta::zero()).await;
     house.feed.breaks(true);

@@ -60,7 +60,7 @@ async fn talk_until_summary_is(seat: &mut Seat<'_>, wanted: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_summary_follows_the_lines_as_they_now_are() {
+async fn the_summary_reflects_the_current_lines() {
     for is_chat in [true, false] {
         let house = TalkHouse::open(true).await;
         let mut seat = house.begin(is_chat).await;

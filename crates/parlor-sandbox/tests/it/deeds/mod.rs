@@ -1,4 +1,4 @@
-//! People's deeds in chats and rooms, also in mid-answer.
+//! People's commands in chats and rooms, including those sent in the middle of an answer.
 
 mod audience;
 mod memory;

@@ -1,4 +1,4 @@
-//! What is taken back doesn't return through the answers that repeated it.
+//! A retracted line doesn't return through the answers that repeated it.
 
 use super::TalkHouse;
 use super::parrot::markers;
@@ -7,7 +7,7 @@ use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn answers_that_repeated_a_line_leave_the_prompts_of_all_talks_with_it() {
+async fn answers_that_repeated_a_line_are_removed_with_it_from_all_prompts() {
     let replace = LineEdit::Replace("My town is zqporto.".into());
     for (edit, left) in [(LineEdit::Delete, "zqbees"), (replace, "zqbees zqporto")] {
         for is_chat in [true, false] {
@@ -34,7 +34,7 @@ async fn answers_that_repeated_a_line_leave_the_prompts_of_all_talks_with_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_withheld_answer_returns_to_the_prompts_with_new_words() {
+async fn a_withheld_answer_returns_to_the_prompts_once_it_is_rewritten() {
     for is_chat in [true, false] {
         let house = TalkHouse::open(true).await;
         let mut seat = house.begin(is_chat).await;

@@ -1,4 +1,4 @@
-//! The same deeds leave the same lines in a chat and in a room of two seats.
+//! The same commands leave the same lines in a chat and in a room of two seats.
 
 use super::parrot::{AnswerStage, markers};
 use super::{Seat, TalkHouse, dice};
