@@ -1,4 +1,4 @@
-//! The flags that set settings, and the one that names a server.
+//! The flags that override settings, and the flag that names a running server.
 
 // The doc comments here are the text of `--help`, in which brackets mark optional parts.
 #![allow(rustdoc::broken_intra_doc_links, rustdoc::bare_urls)]
@@ -53,11 +53,11 @@ pub struct SettingsArgs {
     /// HOST:PORT of the role auth, if another process signs people in [default: this process]
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub auth_addr: Option<String>,
-    /// Where the characters that people chat with are managed, when that is another process:
-    /// HOST:PORT of the role characters [default: in the gateway]
+    /// HOST:PORT of the role characters, if another process manages the characters that people chat
+    /// with [default: in the gateway]
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub characters_addr: Option<String>,
-    /// Where a gateway forwards people who chat with characters: HOST:PORT of a chat-ws
+    /// HOST:PORT of the chat-ws to which a gateway forwards people who chat with characters
     #[arg(long, global = true, value_name = "HOST:PORT")]
     pub chat_addr: Option<String>,
     /// Who may operate the server over HTTP: connect a model, pause worlds, stop roles, drop dead letters [default: loopback]

@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_prefix_is_part_of_names_that_every_broker_takes() {
+    fn a_prefix_must_be_valid_on_every_broker() {
         for good in ["", "ann.", "class-7_", "7"] {
             assert!(BusPrefix::try_from(good.to_owned()).is_ok(), "{good}");
         }

@@ -1,5 +1,5 @@
-//! The model that the operator connected on the page, kept in a private file of the data directory. It is the weakest
-//! source of the setting `llm`.
+//! The model that the operator connected on the page, stored in a private file in the data
+//! directory. Every other source of the setting `llm` overrides it.
 
 use crate::data_dir::replace_file;
 use anyhow::{Context, anyhow};
@@ -10,7 +10,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// Where such a model and its key come from, for people.
+/// How the origin of such a model and its key is shown to people.
 pub const ORIGIN: &str = "connected on the page";
 
 /// A model, and the key that was given for its address.

@@ -1,4 +1,5 @@
-//! In `.env`, `$name` stands for a variable, so a password with a `$` loses a part unless it is in single quotes.
+//! Warns of text that `.env` loses. There, `$name` stands for a variable, so a password with a `$`
+//! is cut unless it is in single quotes.
 
 /// `is_in_file` says whether the file itself sets a variable.
 pub(super) fn warn_of_lost_text(is_in_file: impl Fn(&str) -> bool) {

@@ -1,4 +1,4 @@
-//! Which settings there are, and what to say of a variable that is none.
+//! Lists the known settings, and words the warning about a variable that is not one of them.
 
 use super::people::IssuerSettings;
 use super::{Environment, NOT_SETTINGS, PASSWORDS, Settings};
@@ -6,7 +6,7 @@ use parlor_model::spelling::nearest;
 use serde_json::Value;
 
 const PREFIX: &str = "PARLOR_";
-/// The table whose keys are the operator's own.
+/// The table whose keys are chosen by the operator.
 const PRICES: &str = "prices.";
 
 /// The dotted key of every setting, whether or not it has a value by default.
@@ -33,7 +33,8 @@ impl KnownSettings {
         key.starts_with(PRICES) || self.0.iter().any(|known| known == key)
     }
 
-    /// Never quotes the value, which may be a secret under a misspelt name.
+    /// The warning about an unknown variable. It never quotes the value, which may be a secret
+    /// under a misspelt name.
     pub(super) fn warning(&self, variable: &str, origin: &str) -> String {
         let settings = self.0.iter();
         let settings: Vec<_> = settings
@@ -44,7 +45,8 @@ impl KnownSettings {
             .chain(PASSWORDS.map(|(_, name)| name));
         let others = others.map(|name| name.trim_start_matches(PREFIX));
         let names = settings.iter().map(String::as_str).chain(others);
-        // Without the prefix, which would make all names near.
+
+        // Compare without the prefix, which would make all names look similar.
         let name = variable.trim_start_matches(PREFIX);
         let in_table = format!("__{name}");
         let meant = names.clone().find(|known| known.ends_with(&in_table));

@@ -1,6 +1,7 @@
-//! Settings: defaults < the model connected on the page < settings file < `.env` < environment < flags. Each value knows where it came
-//! from. The names that other programs use (`RABBITMQ_URL`, `DATABASE_URL`, ..) are read as well, one
-//! step below Parlor's own.
+//! Loads the settings. From weakest to strongest, the sources are: the defaults, the model
+//! connected on the page, the settings file, `.env`, the environment, and flags. Each value records
+//! where it came from. The variables of other programs (`RABBITMQ_URL`, `DATABASE_URL`, ..) are
+//! read too, but Parlor's own override them.
 
 pub mod bus_prefix;
 pub mod connected_model;
@@ -77,7 +78,7 @@ const PASSWORDS: [(&str, &str); 3] = [
 /// The name of the layer of flags.
 const FLAG: &str = "flag";
 
-/// The value of `llm` that leaves the choice to the keys that are there.
+/// The value of `llm` that chooses a model by the keys that are set.
 pub(crate) const AUTO: &str = "auto";
 
 /// The default number of lines in a chain on the embedded bus.
@@ -100,10 +101,10 @@ pub struct Settings {
     pub llm: String,
     /// How long a language model may take to begin its reply. Unless this is set, one at an `http://` address gets 5m.
     pub llm_timeout: Pace,
-    /// Most attempts per call.
+    /// The maximum number of attempts per call.
     pub llm_attempts_max: u32,
-    /// Most concurrent calls to one provider. Unless this is set, calls that nobody waits for go to an `http://` address
-    /// only as many at a time as it is seen to work on.
+    /// The maximum number of concurrent calls to one provider. Unless this is set, background calls
+    /// to an `http://` address are limited to as many as it is observed to process at once.
     pub llm_concurrency_max: usize,
     /// Sampling temperature, 0 to 2; Anthropic gets 1 at most. A world or a character may override it.
     pub llm_temperature: Option<f64>,
@@ -113,14 +114,16 @@ pub struct Settings {
     pub llm_frequency_penalty: Option<f64>,
     /// Penalty for tokens already used, -2 to 2. Anthropic has none.
     pub llm_presence_penalty: Option<f64>,
-    /// Most tokens of a reply, reasoning included: 16 to 65,536. If it is set nowhere, 1,024.
+    /// The maximum number of tokens in a reply, including reasoning: 16 to 65,536. If it is not set
+    /// anywhere, it is 1,024.
     pub llm_reply_tokens_max: Option<u32>,
     /// Addresses of models that world files may name.
     pub llm_endpoints: Vec<String>,
     pub llm_local: LocalAddresses,
-    /// The model by which characters also recall what is said in other words, named as in `llm`.
+    /// The embedding model with which characters also recall lines by their meaning, written as in
+    /// `llm`.
     pub embeddings: Option<String>,
-    /// The most tokens that memories take in a prompt, in any world.
+    /// The maximum number of tokens that memories take in a prompt, in any world.
     pub memory_tokens_max: Option<u32>,
     /// Directory for the SQLite database and the server's other files.
     pub data_dir: PathBuf,
@@ -133,7 +136,8 @@ pub struct Settings {
     /// How long people's chats, rooms and notebooks are kept after their last use: `90d`, `1y` or `keep`. The store
     /// remembers it in the same way.
     pub talk_retention: Retention,
-    /// The room that the store has, for telling when it will be full. Parlor can't see the disk of PostgreSQL.
+    /// The disk space available to the store, used to estimate when it will be full. Parlor can't
+    /// see PostgreSQL's disk.
     pub store_capacity_bytes: Option<u64>,
     /// How long a server or `migrate` waits at its start for a broker or a database, and `watch` for a server.
     pub wait: Pace,
@@ -209,13 +213,14 @@ pub struct Limits {
     pub message_bytes: usize,
     /// Largest request body, in bytes.
     pub body_bytes: usize,
-    /// Most lines that one person may say to characters per minute.
+    /// The maximum number of lines that one person may say to characters per minute.
     pub lines_per_minute: u64,
-    /// Most concurrent connections of one person to one process, to chats and rooms together.
+    /// The maximum number of connections from one person to one process, counting both chats and
+    /// rooms.
     pub connections_per_person: usize,
-    /// Most tokens that language models may read and write for one person per day.
+    /// The maximum number of tokens that language models may read and write for one person per day.
     pub tokens_per_person_day: Option<u64>,
-    /// The most that those tokens may cost, according to `prices`.
+    /// The maximum cost of one person's tokens per day, according to `prices`.
     pub cost_per_person_day: Option<f64>,
 }
 
@@ -223,9 +228,9 @@ pub struct Limits {
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Tuning {
-    /// Unsettled deliveries of one consumer.
+    /// The maximum number of unacknowledged deliveries per consumer.
     pub prefetch: u16,
-    /// Deliveries in one step, at most.
+    /// The maximum number of deliveries in one step.
     pub batch: usize,
     /// Concurrent steps per consumer.
     pub lanes: usize,
@@ -233,7 +238,8 @@ pub struct Tuning {
     pub chain: Option<u16>,
     /// Connections to PostgreSQL per process.
     pub store_connections: u32,
-    /// Seconds until others take over the part of a run of companions whose worker has died.
+    /// After a worker dies, the number of seconds until others take over its part of a run of
+    /// companions.
     pub run_lease_seconds: NonZeroU32,
 }
 
@@ -246,9 +252,9 @@ pub struct Config {
     pub settings: Settings,
     figment: Figment,
     env: Environment,
-    /// One for each variable that has Parlor's prefix but is no setting.
+    /// A warning for each variable that has Parlor's prefix but is not a setting.
     warnings: Vec<String>,
-    /// Only there while nothing else sets `llm`.
+    /// Only set while nothing else sets `llm`.
     connected: Option<ConnectedModel>,
 }
 
@@ -268,7 +274,7 @@ impl Config {
     /// Reads every layer.
     ///
     /// # Errors
-    /// A file that can't be read, an unknown key, a value of the wrong form; the message names the
+    /// Fails on an unreadable file, an unknown key or an invalid value. The message names the
     /// layer.
     pub fn load(args: &SettingsArgs) -> anyhow::Result<Self> {
         let env = environment()?;
@@ -279,10 +285,12 @@ impl Config {
             Some(file) => file.clone(),
             None => PathBuf::from("parlor.toml"),
         };
+
         let mut figment = Figment::from(Serialized::defaults(Settings::defaults(&env)));
         if file.is_file() {
             figment = figment.merge(Toml::file_exact(file));
         }
+
         let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
         let known = KnownSettings::new()?;
         let own = env
@@ -299,6 +307,7 @@ impl Config {
                 figment = figment.merge(Layer::one(&name, &key, value));
             }
         }
+
         let mut figment = figment.merge(flags(args)?);
         for server in SERVERS {
             if let Some(address) = server.address(&env)
@@ -308,10 +317,12 @@ impl Config {
                 figment = figment.merge(Layer::one(&name, server.key, &address));
             }
         }
+
         Self::from_layers(figment, env, warnings)
     }
 
-    /// The settings of a server inside another program: only these TOML texts. The environment gives nothing but secrets.
+    /// Loads the settings of a server that is embedded in another program. They come only from
+    /// these TOML texts; the environment provides only secrets.
     pub(crate) fn embedded(data_dir: &Path, texts: &[String]) -> anyhow::Result<Self> {
         let env = with_variables(Environment::new());
         let defaults = Settings {
@@ -338,6 +349,7 @@ impl Config {
         let mut settings: Settings = figment.extract().map_err(explain)?;
         settings.check_sampling()?;
         settings.store = without_driver(&settings.store);
+
         for (key, variable) in PASSWORDS {
             let address = match key {
                 "bus" => &mut settings.bus,
@@ -349,6 +361,7 @@ impl Config {
                     .with_context(|| format!("{variable} is set, but '{key}' names no user"))?;
             }
         }
+
         let config = Self {
             settings,
             figment,
@@ -368,7 +381,8 @@ impl Config {
         self.connected.as_ref()
     }
 
-    /// These settings with another connected model, or with none. For settings in which nothing else sets `llm`.
+    /// Returns a copy with another connected model, or with none. Only use it if nothing else sets
+    /// `llm`.
     pub(crate) fn with_connected_model(&self, connected: Option<ConnectedModel>) -> Self {
         let mut config = self.clone();
         config.settings.llm = match &connected {
@@ -404,6 +418,7 @@ impl Config {
             };
             (key, redact(&value), origin)
         };
+
         let mut values = self.values()?;
         if self.settings.tuning.chain.is_none() {
             let key = "tuning.chain".to_owned();
@@ -459,7 +474,7 @@ impl Config {
             .map_or("nowhere", |(_, origin)| origin)
     }
 
-    /// Logs the variables that have Parlor's prefix but are no setting.
+    /// Logs the variables that have Parlor's prefix but are not settings.
     pub fn warn_of_unknown_variables(&self) {
         for warning in &self.warnings {
             tracing::warn!("{warning}");
@@ -475,7 +490,7 @@ impl Settings {
         self.tuning.chain.unwrap_or(usual)
     }
 
-    /// What a server's banner says if lines may skip its broker.
+    /// The notice for a server's banner, if lines may skip its broker.
     pub fn chain_notice(&self) -> Option<String> {
         let lines = self.chain();
         (self.has_broker() && lines > 1).then(|| {
@@ -623,7 +638,7 @@ fn flags(args: &SettingsArgs) -> anyhow::Result<Layer> {
     Ok(Layer { name, values })
 }
 
-/// One layer of values with a name that people understand.
+/// One layer of values, with the name under which its origin is shown.
 struct Layer {
     name: String,
     values: Dict,
@@ -750,7 +765,7 @@ mod tests {
     }
 
     #[test]
-    fn a_password_that_is_kept_apart_goes_into_its_address() {
+    fn a_separate_password_is_inserted_into_its_address() {
         let put = |address| with_password(address, "p@ss:w/rd");
         assert_eq!(
             put("postgres://a@h:1/d?x=y").unwrap(),

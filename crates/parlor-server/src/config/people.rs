@@ -1,4 +1,5 @@
-//! Settings about the people who talk with characters: where they come from, and what they may cost.
+//! Settings about the people who talk with characters: their identity provider, and their spending
+//! limits.
 
 use super::Settings;
 use anyhow::{Context, bail};
@@ -15,11 +16,12 @@ pub struct IssuerSettings {
     url: Option<String>,
     /// The URL of its keys. Defaults to the one in its discovery document.
     jwks_url: Option<String>,
-    /// What tokens for this server have as their audience: one value, or a list.
+    /// The audience of the tokens for this server: one value, or a list.
     audience: Option<IssuerAudience>,
     /// The claim with the audience. Defaults to `aud`.
     audience_claim: Option<String>,
-    /// The claim that a renewed token keeps. Defaults to `sid`, `origin_jti`, `session_state` or `auth_time`.
+    /// The claim that stays the same when a token is renewed. Defaults to `sid`, `origin_jti`,
+    /// `session_state` or `auth_time`.
     session_claim: Option<String>,
     /// The claim with a person's name. Defaults to `name`.
     name_claim: Option<String>,
@@ -84,6 +86,7 @@ impl Settings {
         if cost_max.is_some_and(|sum| !is_money(sum)) {
             bail!("setting 'limits.cost_per_person_day' is a sum of money: write 0 or more");
         }
+
         let cost_micros_max = cost_max.map(|sum| (sum * 1e6).round() as u64);
         Ok(SpendingRules {
             prices: prices.clone(),

@@ -1,4 +1,4 @@
-//! The settings on how long things are kept.
+//! Builds the retention policy from the settings.
 
 use super::Config;
 use crate::bundled::BUNDLED;
@@ -18,14 +18,15 @@ impl Config {
             ..RetentionPolicy::default()
         };
         if store.predates_retention().await? {
-            policy.came_by_upgrade = BUNDLED.files().filter_map(bound_of).collect();
+            policy.came_by_upgrade = BUNDLED.files().filter_map(retention_of).collect();
         }
         Ok(policy)
     }
 }
 
-/// The name and retention in a bundled file, if it is a world that has one.
-fn bound_of(file: &File<'_>) -> Option<(Slug, Retention)> {
+/// The name and retention of a bundled world. `None` if the file is not a world, or sets no
+/// retention.
+fn retention_of(file: &File<'_>) -> Option<(Slug, Retention)> {
     file.path().extension().filter(|ending| *ending == "toml")?;
     let file: toml::Table = file.contents_utf8()?.parse().ok()?;
     let text = |key: &str| file.get("world")?.get(key)?.as_str();

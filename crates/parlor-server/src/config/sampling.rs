@@ -1,11 +1,11 @@
-//! The server's settings for how language models write.
+//! The server's sampling settings for language models.
 
 use super::Settings;
 use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
 
 impl Settings {
-    /// What holds where neither a character nor its world says otherwise.
+    /// The sampling that applies unless a character or its world overrides it.
     pub fn sampling(&self) -> Sampling {
         Sampling {
             temperature: self.llm_temperature,
@@ -16,12 +16,13 @@ impl Settings {
         }
     }
 
-    /// Holds the settings to the ranges that a world's file has.
+    /// Checks the settings against the ranges that apply in a world file.
     pub(super) fn check_sampling(&self) -> anyhow::Result<()> {
         let sampling = self.sampling();
         if sampling == Sampling::default() {
             return Ok(());
         }
+
         let schema = Sampling::schema();
         let validator = Validator::new(&schema).map_err(|error| anyhow::anyhow!("{error}"))?;
         let values = serde_json::to_value(sampling)?;
@@ -29,6 +30,7 @@ impl Settings {
         let Some(wrong) = violations.first() else {
             return Ok(());
         };
+
         let name = wrong.pointer.trim_start_matches('/');
         let range = &schema["properties"][name];
         anyhow::bail!(

@@ -44,14 +44,15 @@ fn escaped(text: &str) -> String {
     text.bytes().map(escape).collect()
 }
 
-/// A server that other programs' variables name by its host, port and so on.
+/// The variables with which other programs configure a server: its host, its port and so on.
 pub(super) struct ServerVariables {
     /// The setting that it stands for.
     pub(super) key: &'static str,
     scheme: &'static str,
     pub(super) host: &'static str,
     port: (&'static str, u16),
-    /// The variable with the name that follows the port. If it is unset, the other variables are ignored.
+    /// The variable that holds the database's name. If a server needs one and it is unset, the
+    /// other variables are ignored.
     name: Option<&'static str>,
     user: &'static str,
     password: &'static str,
