@@ -7,7 +7,7 @@ use serde_json::{Map, json};
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-/// The kinds of line that Parlor recognises in every world, each with what it answers.
+/// The kinds of line that Parlor recognises in every world, each with its description for authors.
 #[rustfmt::skip] // a table
 pub const SHARED_QUESTIONS: [(&str, &str); 63] = [
     ("hello", "A greeting."),
@@ -123,7 +123,7 @@ impl JsonSchema for AnswersTable {
 /// All answers of a world.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ScriptedAnswers {
-    /// The world's own phrases, by the question that they ask.
+    /// The world's own questions, each with the phrases that ask it.
     pub questions: BTreeMap<String, Vec<String>>,
     /// For characters who have no answer of their own.
     pub everybody: AnswersTable,

@@ -1,4 +1,4 @@
-//! From cards to characters, and back.
+//! Converts cards to characters, and back.
 
 use super::{Character, Origin};
 use crate::card::{Card, MacroValues, Members};
@@ -31,6 +31,7 @@ impl Card {
         if let Some(card) = &character.card {
             return card.clone();
         }
+
         let sayings = character
             .catchphrases
             .iter()
@@ -46,6 +47,7 @@ impl Card {
             "dialect": character.dialect,
             "style": character.style,
         });
+
         data.put("extensions", &json!({ "parlor": parlor }));
         Arc::new(Self::of_fields(data))
     }
@@ -79,7 +81,7 @@ impl Character {
         self.greeting(0, to)
     }
 
-    /// All that [`Self::greeting`] gives, by number.
+    /// All greetings that [`Self::greeting`] returns, each with its number.
     pub fn greetings(&self, to: &[Name]) -> Vec<(usize, String)> {
         let all = self.card.iter().flat_map(|card| card.greetings(false));
         all.filter_map(|(number, _)| Some((number, self.greeting(number, to)?)))
@@ -90,8 +92,8 @@ impl Character {
     pub fn greeting(&self, number: usize, to: &[Name]) -> Option<String> {
         let mut greetings = self.card.as_ref()?.greetings(false);
         let (_, text) = greetings.find(|(found, _)| *found == number)?;
-        let filling = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
-        let words = filling.fill("greeting", text);
+        let macros = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
+        let words = macros.fill("greeting", text);
         let words = said_to(to, words.trim().to_owned());
         (!words.is_empty()).then_some(words)
     }

@@ -31,7 +31,7 @@ use shape::Extent;
 use std::cell::{Cell, RefCell};
 use std::fmt;
 
-/// What the file format borrows from elsewhere: the mechanics of the engine, the kinds of
+/// The parts of the file format that other crates define: the engine's mechanics, the kinds of
 /// dialect that this program has, and the readers of cards. The binary puts them together.
 #[derive(Debug, Clone, Default)]
 pub struct Vocabulary {
@@ -39,7 +39,7 @@ pub struct Vocabulary {
     pub mechanics: Vec<MechanicEntry>,
     /// Values allowed for `[dialects.*] kind`.
     pub dialects: Vec<DialectEntry>,
-    /// What reads the files that `card` and `lorebooks` name.
+    /// The readers of the files that `card` and `lorebooks` name.
     pub cards: CardReaders,
 }
 
@@ -66,7 +66,7 @@ pub struct MechanicEntry {
     pub dialects: fn(&serde_json::Value) -> Vec<(&'static str, String, Needs)>,
     /// True if it needs places, and a home for every character.
     pub needs_places: bool,
-    /// True when it brings its own cast: then the file need not have one.
+    /// True if it creates its own cast, so that the file need not have one.
     pub brings_cast: bool,
     /// True if what it creates belongs to a person, so the world must require signing in.
     pub needs_sessions: bool,
@@ -86,7 +86,7 @@ pub struct FileProblem {
     pub file: String,
     /// The line number, from 1.
     pub line: usize,
-    /// From 1, in characters.
+    /// The column in characters, from 1.
     pub column: usize,
     pub message: String,
     /// How to fix it.
@@ -121,11 +121,13 @@ pub fn load(
     read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<World, FileProblems> {
     let problems = |findings: Findings| FileProblems(findings.into_problems(source, file));
+
     // Syntax, then shape, then meaning: each stage continues with what the previous one left intact.
     let mut findings = Findings::default();
     let Some(document) = Document::parse(source, &mut findings) else {
         return Err(problems(findings));
     };
+
     let syntax_errors = findings.len();
     let mut json = document.to_json(&mut findings);
     let dialects = dialects::names(&json);
@@ -137,6 +139,7 @@ pub fn load(
         findings.drop_echoes(source, syntax_errors);
         return Err(problems(findings));
     }
+
     let context = CheckContext {
         document: &document,
         vocabulary,
@@ -152,6 +155,7 @@ pub fn load(
             None
         }
     };
+
     let findings = context.findings.into_inner();
     match world {
         Some(world) if findings.is_empty() => Ok(world),

@@ -23,13 +23,13 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// Largest cast.
+/// The maximum size of a cast.
 pub const CHARACTERS_MAX: usize = 100_000;
 /// Maximum number of places.
 pub const PLACES_MAX: usize = 1_000;
 /// Name of the dialect used by a world that defines none.
 pub const DEFAULT_DIALECT: &str = "small-talk";
-/// Largest file of a dialect, in bytes.
+/// The maximum size of a dialect's file, in bytes.
 pub const DIALECT_BYTES_MAX: usize = 64 << 20;
 /// `$id` of the schema.
 pub const SCHEMA_ID: &str = "urn:parlor:world.schema.json";
@@ -67,7 +67,7 @@ pub struct WorldFile {
     /// Where characters can be.
     #[schemars(length(max = PLACES_MAX))]
     pub places: Vec<PlaceTable>,
-    /// What is so, and who knows it.
+    /// Facts about the world, and who knows them.
     #[schemars(length(max = FACTS_MAX))]
     pub facts: Vec<FactTable>,
     /// What characters can do besides speaking.
@@ -279,7 +279,7 @@ pub struct CharacterTable {
     /// What they are after, in a sentence. Only their language model is told.
     #[schemars(length(max = 1000))]
     pub wants: String,
-    /// Names of your choice, by which facts and actions can mean several characters.
+    /// Group names of your choice, by which facts and actions can refer to several characters.
     #[schemars(length(max = 100))]
     pub groups: Vec<String>,
     /// What they say first, instead of their card's greeting.
@@ -439,8 +439,8 @@ pub struct CrisisTable {
     /// file, inside its directory; at most 1 MiB each.
     #[schemars(length(max = 100))]
     pub files: Vec<String>,
-    /// About which lines the character's language model is asked whether somebody is in danger. Each question is one
-    /// short call.
+    /// Which lines the character's language model checks for signs that somebody is in danger. Each
+    /// check is one short call.
     pub ask_model: DangerCheck,
     /// Whether the world is a story with deaths or crimes of its own. Lines in which players do not speak of
     /// themselves then get no comfort and no help. Default: true in a world with [mystery].
@@ -448,7 +448,7 @@ pub struct CrisisTable {
     pub story: Option<bool>,
 }
 
-/// About which lines a language model is asked whether somebody is in danger.
+/// Which lines a language model checks for signs that somebody is in danger.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DangerCheck {

@@ -15,7 +15,8 @@ impl Greeter for Character {
 }
 
 impl Room {
-    /// The character whose greeting opens the talk: the first. Somebody who joins in is not greeted.
+    /// The first character in the talk, whose greeting opens it. `None` if the person joined in,
+    /// because they are not greeted then.
     pub fn greeter<'a>(&self, world: &'a World) -> Option<(SeatNumber, &'a Character)> {
         let first = self.members.iter().find(|member| !member.is_person());
         let first = first.filter(|_| !self.state.joined_in)?;
@@ -23,7 +24,8 @@ impl Room {
         Some((first.seat, character))
     }
 
-    /// The greeting that opens the talk, and who says it: [`Self::greeter`], to the owner. It is no stored line.
+    /// The greeting that [`Self::greeter`] says to the owner, with the greeter's seat. It is not
+    /// stored as a line.
     pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
         let (seat, character) = self.greeter(world)?;
         let owner = self.person(self.owner)?.name.clone();

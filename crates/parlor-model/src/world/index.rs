@@ -41,7 +41,8 @@ impl Character {
         self.address.as_ref().unwrap_or(&self.slug)
     }
 
-    /// True if `account` may see and talk with the character, given its id; `None`: no account.
+    /// True if `account` may see and talk with the character when they know its id. `None` stands
+    /// for somebody without an account.
     pub fn is_for(&self, account: Option<Uuid>) -> bool {
         self.visibility != Visibility::Private || (self.owner.is_some() && self.owner == account)
     }

@@ -56,7 +56,7 @@ pub struct World {
     pub visiting: Visiting,
     /// Pause between lines; `None` = the server's default.
     pub pace: Option<Pace>,
-    /// What its file asks for; a server may overrule it.
+    /// The retention that its file requests; a server's setting may override it.
     pub retention: Retention,
     pub trigger: Trigger,
     /// The times at which it starts, if its trigger uses a schedule.
@@ -73,7 +73,8 @@ pub struct World {
     pub llm: Llm,
     /// Help for people who speak of killing or harming themselves; `None` if turned off.
     pub crisis: Option<Arc<CrisisHelp>>,
-    /// The same whether or not help is turned off: it tells which lines are never recalled.
+    /// The crisis phrases, which are present even if help is turned off. They decide which lines
+    /// are never recalled.
     pub crisis_phrases: Arc<CrisisHelp>,
     pub danger_check: file::DangerCheck,
     /// The cast, in the file's order.
@@ -103,10 +104,10 @@ pub struct Character {
     /// Who they are, for visitors; may be empty.
     #[serde(skip)]
     pub about: String,
-    /// What they are after, for a language model alone; may be empty.
+    /// Their goal, which only their language model is told; may be empty.
     #[serde(skip)]
     pub wants: String,
-    /// In lower case.
+    /// The names of their groups, in lower case.
     #[serde(skip)]
     pub groups: Vec<String>,
     /// Big Five traits, each 0..=1, by their usual names.
@@ -315,7 +316,8 @@ impl World {
         self.phrases_of_pain().pain(text)
     }
 
-    /// The care that the next answer takes ([`CrisisHelp::tact`]), also in a world that shows no help.
+    /// How carefully the next answer must be worded ([`CrisisHelp::tact`]), even in a world that
+    /// shows no help.
     pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
         self.phrases_of_pain().tact(lines)
     }
@@ -391,13 +393,13 @@ impl World {
     pub fn renamed_inbox(&self, inbox: &str, recipient: &Slug) -> Option<String> {
         let own = self.character(recipient).map(|who| self.inbox_of(who));
         let places = self.places.iter().map(|place| self.inbox_of_place(place));
-        let today = own.into_iter().chain(places);
-        let today = today.chain(self.routing.answers.clone());
-        let same = |name: &String| {
+        let current = own.into_iter().chain(places);
+        let current = current.chain(self.routing.answers.clone());
+        let is_renamed = |name: &String| {
             let without = name.strip_prefix(&self.routing.prefix);
             name != inbox && without.is_some_and(|name| inbox.ends_with(name))
         };
-        today.filter(same).max_by_key(String::len)
+        current.filter(is_renamed).max_by_key(String::len)
     }
 
     /// The name on the bus that records which store holds this world's conversations.

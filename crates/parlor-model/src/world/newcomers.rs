@@ -1,4 +1,4 @@
-//! A world whose cast grows: characters of the catalogue join those of its file.
+//! Adds the characters of the catalogue to the cast of a world's file.
 
 use super::index::CastIndex;
 use super::taken_names::{Objection, TakenNames};
@@ -18,7 +18,7 @@ impl World {
         let named = own.dialect.filter(|name| self.dialects.contains_key(name));
         Character {
             address: self.has_chat().then_some(address),
-            dialect: named.unwrap_or_else(|| self.usual_dialect()),
+            dialect: named.unwrap_or_else(|| self.default_dialect()),
             traits: own.traits,
             likes: own.likes,
             catchphrases: own.catchphrases,
@@ -27,7 +27,7 @@ impl World {
     }
 
     /// The dialect for a character that names none.
-    fn usual_dialect(&self) -> String {
+    fn default_dialect(&self) -> String {
         let mut dialects = self.dialects.iter();
         let model = dialects.find(|(_, spec)| spec.kind == DialectKind::Llm);
         let own_cast = self.cast.iter().find(|c| c.origin == Origin::World);
@@ -46,8 +46,9 @@ impl World {
         taken
     }
 
-    /// True if a character may remember a line. A character that joined later, or that is apart, merely shares a
-    /// name with somebody who said or heard the line.
+    /// True if a character may remember a line. It may not if it is apart, or if it or anybody
+    /// named in the line joined after the line was said: the line then belongs to somebody else of
+    /// the same name.
     pub fn may_remember(&self, me: &Character, line: &Message) -> bool {
         let was_there = |who: &Character| who.since.is_none_or(|since| since <= line.created_at);
         let names = std::iter::once(&line.from).chain(&line.to);
@@ -65,10 +66,11 @@ impl World {
         let mut cast: Vec<_> = own.cloned().collect();
         let mut taken = self.taken_names();
         let mut refused = Vec::new();
+
         for newcomer in newcomers {
             // The directory hands out each name once, so bots can clash only with other kinds of character.
-            let alone = taken.is_empty() && self.routing.has_distinct_inboxes();
-            if newcomer.origin == Origin::Registered && alone {
+            let cannot_clash = taken.is_empty() && self.routing.has_distinct_inboxes();
+            if newcomer.origin == Origin::Registered && cannot_clash {
                 cast.push(newcomer);
                 continue;
             }
@@ -80,6 +82,7 @@ impl World {
                 }
             }
         }
+
         let mut world = self.clone();
         cast.shrink_to_fit();
         world.index = CastIndex::of(&cast);

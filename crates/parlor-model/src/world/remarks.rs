@@ -7,7 +7,7 @@ use std::collections::HashMap;
 impl World {
     /// One sentence for each unused part of the cast's cards, and for slugs that differ from what the names suggest.
     pub fn remarks(&self) -> Vec<String> {
-        let mut remarks = self.slugs_apart();
+        let mut remarks = self.slug_conflicts();
         for character in &self.cast {
             let Some(card) = &character.card else {
                 continue;
@@ -20,17 +20,17 @@ impl World {
     }
 
     /// Remarks on names that yield the same slug, which none of them then gets.
-    fn slugs_apart(&self) -> Vec<String> {
-        let mut apart: HashMap<Slug, Vec<String>> = HashMap::new();
+    fn slug_conflicts(&self) -> Vec<String> {
+        let mut conflicts: HashMap<Slug, Vec<String>> = HashMap::new();
         let own = self.cast.iter().filter(|c| c.origin == Origin::World);
         for character in own {
             let bare = Slug::of_name(&character.name).filter(|slug| *slug != character.slug);
             if let Some(bare) = bare.filter(|slug| self.character(slug).is_none()) {
                 let named = format!("'{}' is {}", character.name, character.slug);
-                apart.entry(bare).or_default().push(named);
+                conflicts.entry(bare).or_default().push(named);
             }
         }
-        let mut remarks: Vec<String> = apart
+        let mut remarks: Vec<String> = conflicts
             .into_iter()
             .filter(|(_, names)| names.len() > 1)
             .map(|(slug, names)| {

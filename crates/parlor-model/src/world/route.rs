@@ -73,7 +73,7 @@ struct TemplatePart {
 
 /// Placeholders that a template may use.
 pub(super) const PLACEHOLDERS: [&str; 6] = ["Name", "slug", "world", "place", "a", "b"];
-/// Longest template, in bytes; a queue name in AMQP has at most 255.
+/// The maximum length of a template, in bytes. A queue name in AMQP has at most 255.
 const TEMPLATE_BYTES_MAX: usize = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -96,6 +96,7 @@ impl Template {
         {
             return Err(TemplateError::Form);
         }
+
         let mut parts = Vec::new();
         let mut rest = text.as_str();
         while let Some((before, after)) = rest.split_once('{') {
@@ -108,6 +109,7 @@ impl Template {
             });
             rest = after;
         }
+
         parts.push(TemplatePart {
             before: rest.to_owned(),
             placeholder: None,
@@ -252,10 +254,10 @@ impl Routing {
         let mut inboxes: Vec<Binding> = Vec::with_capacity(cast.len());
         let mut seen = std::collections::HashSet::new();
         // If conversations have the inboxes, only external programs have their own.
-        let has_one = |character: &&Arc<Character>| {
+        let has_inbox = |character: &&Arc<Character>| {
             self.inbox != InboxKind::Conversation || character.inbox.is_some()
         };
-        for character in cast.iter().filter(has_one) {
+        for character in cast.iter().filter(has_inbox) {
             let inbox = self.inbox_of(world, character);
             if seen.insert(inbox.clone()) {
                 inboxes.push(Binding {
@@ -264,12 +266,14 @@ impl Routing {
                 });
             }
         }
+
         if let Some(answers) = &self.answers {
             inboxes.push(Binding {
                 inbox: answers.clone(),
                 key: answers.clone(),
             });
         }
+
         Topology {
             world: world.clone(),
             exchange: self.exchange.clone(),
@@ -325,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn a_prefix_stands_before_every_name_and_no_key() {
+    fn a_prefix_is_added_to_every_name_but_not_to_keys() {
         let world = Slug::new("friends").unwrap();
         let mut cast = vec![Arc::new(Character::new(Slug::new("ross").unwrap(), "Ross"))];
         let own = Character {
@@ -359,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn a_card_with_any_name_has_an_inbox_that_every_bus_can_have() {
+    fn a_card_with_any_name_gets_an_inbox_that_is_valid_on_every_bus() {
         let named = |name: &str, origin| {
             let slug = Slug::of_name(name).unwrap();
             Character {

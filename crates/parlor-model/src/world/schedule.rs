@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn six_and_eighteen_come_twice_a_day() {
+    fn two_daily_times_alternate() {
         let schedule = schedule(&["0 6 * * *", "0 18 * * *"], "UTC");
         let mut now = utc("2026-03-01T05:59:59Z");
         let mut seen = Vec::new();
@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_of_several_times_opens_the_day_where_the_clock_hangs() {
+    fn the_first_of_several_times_opens_the_day_in_the_schedules_zone() {
         let twice = ["0 6 * * *", "0 18 * * *"];
         let began = |times: &[&str], zone, due_at| schedule(times, zone).day_opened_by(utc(due_at));
         let midnight = Some(utc("2026-01-09T23:00:00Z"));
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn six_in_the_morning_is_that_in_summer_and_in_winter() {
+    fn a_local_time_follows_daylight_saving() {
         let schedule = schedule(&["0 6 * * *"], "Europe/Berlin");
         let next = |now| schedule.next_after(utc(now)).unwrap();
         assert_eq!(next("2026-03-28T12:00:00Z"), utc("2026-03-29T04:00:00Z"));
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_time_in_the_gap_comes_after_it_and_one_in_the_overlap_once() {
+    fn a_skipped_time_fires_after_the_gap_and_a_repeated_one_fires_once() {
         let schedule = schedule(&["30 2 * * *"], "Europe/Berlin");
         let next = |now| schedule.next_after(now).unwrap();
         // Clocks go from 2:00 to 3:00 at 1:00 UTC.
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_told_apart() {
+    fn an_error_names_the_invalid_time_or_the_zone() {
         let wrong = |times: &[&str], zone: &str| {
             let times: Vec<String> = times.iter().map(|time| (*time).to_owned()).collect();
             Schedule::new(&times, zone, 100).unwrap_err()

@@ -72,6 +72,7 @@ impl TakenNames {
         if newcomer.is_apart() {
             return has_slug.then(clash);
         }
+
         let inbox = world.inbox_of(newcomer);
         if self.owner_of(name).is_some() {
             Some(Objection::Name {
@@ -89,7 +90,8 @@ impl TakenNames {
     }
 }
 
-/// The same for all spellings of a name that differ only in case, or in how Unicode encodes their letters.
+/// A key that is equal for all spellings of a name that differ only in case or in Unicode
+/// normalisation.
 fn name_key(name: &str) -> Name {
     if name.is_ascii() {
         return Name::new(name).to_lowercase();

@@ -27,17 +27,20 @@ pub(super) fn check(
     };
     check.questions();
     check.table(&file.answers, "/answers");
+
     let mut by_character = BTreeMap::new();
     for (index, table) in file.characters.iter().enumerate() {
         if table.answers.0.is_empty() {
             continue;
         }
         check.table(&table.answers, &format!("/characters/{index}/answers"));
-        // A faulty character is left out of the cast, which shifts the rest; there is no world then.
+        // An invalid character is left out of the cast, which shifts the indexes. That is harmless,
+        // because no world is built then.
         if let Some(character) = cast.characters.get(index) {
             by_character.insert(character.slug.clone(), table.answers.clone());
         }
     }
+
     ScriptedAnswers {
         questions: file.questions.clone(),
         everybody: file.answers.clone(),
@@ -111,7 +114,7 @@ impl AnswersCheck<'_> {
         }
     }
 
-    /// An answer is a rule of a grammar, so the check of the `grammar` dialect kind reads it.
+    /// Checks an answer as a grammar rule, using the check of the `grammar` dialect kind.
     fn answer(&self, question: &str, answer: &str, at: &str) {
         let mut kinds = self.context.vocabulary.dialects.iter();
         let Some(entry) = kinds.find(|entry| entry.kind == DialectKind::Grammar) else {
@@ -120,6 +123,7 @@ impl AnswersCheck<'_> {
         if !answer.contains(['#', '[', ']', '\\']) || self.context.is_full() {
             return;
         }
+
         let mut rules = json!({ "origin": answer });
         let told = WITH_TOLD.contains(&question).then_some(TOLD);
         for symbol in ANSWER_SYMBOLS.into_iter().chain(told) {
@@ -129,8 +133,9 @@ impl AnswersCheck<'_> {
             rules: Some(rules),
             ..DialectSpec::new(DialectKind::Grammar)
         };
+
         for sentence in (entry.check)(&spec) {
-            // The place and the remedy in that sentence are those of a grammar's file.
+            // Strip the location and the remedy, which refer to a grammar's file.
             let problem = sentence.split_once(": ").map_or(&*sentence, |(_, it)| it);
             let problem = problem.split_once(" (").map_or(problem, |(it, _)| it);
             let message = format!("in an answer to '{}': {problem}", shorten(question));

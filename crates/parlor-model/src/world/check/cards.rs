@@ -7,7 +7,8 @@ use crate::spelling::shorten;
 /// Maximum total size of a world's cards, in bytes.
 const CARDS_BYTES_MAX: usize = 256 << 20;
 
-/// Readers of cards and lorebooks. The default knows only cards in JSON; `parlor-import` has readers of all forms.
+/// Readers of cards and lorebooks. The default reads only cards in JSON; `parlor-import` has
+/// readers for all formats.
 #[derive(Debug, Clone, Copy)]
 pub struct CardReaders {
     pub card: fn(&[u8]) -> Result<Card, CardError>,

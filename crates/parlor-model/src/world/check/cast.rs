@@ -38,22 +38,24 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
         complete: !tables.is_empty(),
         slugs: HashMap::with_capacity(tables.len()),
     };
+
     let named = tables
         .iter()
         .map(|table| (table.name.as_str(), table.slug.as_deref()));
     let derived = slugs::of(named);
     for ((index, table), derived) in tables.iter().enumerate().zip(derived) {
-        let one = CastEntry {
+        let entry = CastEntry {
             context,
             index,
             table,
         };
         let written = (table.name.as_str(), table.slug.as_deref());
-        let at = |key: &str| one.at(key);
+        let at = |key: &str| entry.at(key);
         let Some(slug) = checked_slug(context, "a character", written, derived, at) else {
             cast.complete = false;
             continue;
         };
+
         if !names.insert(&table.name) {
             let message = format!("there are two characters '{}'", shorten(&table.name));
             context.report_with_help(&at("name"), message, "give one of them another name");
@@ -62,14 +64,15 @@ pub(super) fn check(context: &CheckContext<'_>, tables: &[CharacterTable]) -> Ch
         if let Some(taken) = cast.slugs.get(&slug) {
             let other = tables.get(*taken).map_or("", |table| &table.name);
             let is_free = |slug: &Slug| !cast.slugs.contains_key(slug);
-            context.report_lazily(&at("slug"), || one.same_slug(&slug, other, is_free));
+            context.report_lazily(&at("slug"), || entry.same_slug(&slug, other, is_free));
             continue;
         }
+
         cast.slugs.insert(slug.clone(), index);
-        let dialect = one.dialect();
+        let dialect = entry.dialect();
         context.model(table.model.as_deref(), &at("model"));
-        let card = one.with_lorebooks(one.with_greeting(one.card()));
-        cast.characters.push(one.character(slug, dialect, card));
+        let card = entry.with_lorebooks(entry.with_greeting(entry.card()));
+        cast.characters.push(entry.character(slug, dialect, card));
     }
     cast
 }
@@ -86,8 +89,8 @@ pub(super) fn checked_slug(
     if name.is_empty() {
         return None; // the schema has reported it
     }
-    if let Some(wrong) = wrong_name(name) {
-        context.report(&at("name"), format!("{what}'s name {wrong}"));
+    if let Some(problem) = wrong_name(name) {
+        context.report(&at("name"), format!("{what}'s name {problem}"));
         return None;
     }
     let Some(slug) = slug else {

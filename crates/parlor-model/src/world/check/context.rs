@@ -1,5 +1,5 @@
-//! What all checks of a world file share. They say where a problem is (`at`) by a JSON pointer: to its value, or to a
-//! missing one, which stands for the innermost table around it.
+//! The state that all checks of a world file share. A check gives the location of a problem (`at`)
+//! as a JSON pointer. If the pointer names a missing value, the innermost table around it is used.
 
 use super::Vocabulary;
 use super::document::Document;
@@ -28,7 +28,7 @@ impl CheckContext<'_> {
         self.report_lazily(at, || Diagnosis::new(message, help.to_owned()));
     }
 
-    /// For a problem whose remedy needs a search; see [`Findings::add`].
+    /// Reports a problem whose remedy is costly to compute; see [`Findings::add`].
     pub(super) fn report_lazily<D: Into<Diagnosis>>(&self, at: &str, diagnose: impl FnOnce() -> D) {
         let offset = self.document.value_at(at);
         self.findings.borrow_mut().add(offset, diagnose);

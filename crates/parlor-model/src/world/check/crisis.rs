@@ -6,10 +6,10 @@ use crate::spelling::shorten;
 use crate::world::file::WorldFile;
 use std::sync::Arc;
 
-/// Largest file, in bytes.
+/// The maximum size of a file, in bytes.
 const BYTES_MAX: usize = 1 << 20;
 
-/// Parlor's phrases and help, with those of the world's own files.
+/// Returns Parlor's phrases and help, extended by the world's own files.
 pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisHelp> {
     let table = &file.crisis;
     let mut help = match table.story.unwrap_or(file.mystery.is_some()) {

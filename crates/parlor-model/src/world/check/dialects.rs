@@ -30,6 +30,7 @@ pub(super) fn check(
         let built_in = DialectSpec::new(DialectKind::Gibberish);
         return BTreeMap::from([(DEFAULT_DIALECT.to_owned(), built_in)]);
     }
+
     let mut bytes_left = FILES_BYTES_MAX;
     let mut specs = BTreeMap::new();
     for (name, table) in tables {
@@ -95,6 +96,7 @@ impl DialectCheck<'_> {
             });
             return;
         };
+
         if !is_readable || self.context.is_full() {
             return;
         }
@@ -121,6 +123,7 @@ impl DialectCheck<'_> {
             }
             return;
         };
+
         let is_model = |table: &DialectTable| table.kind == Some(DialectKind::Llm);
         let wrong = if fallback == self.name {
             "is the dialect itself"
@@ -131,6 +134,7 @@ impl DialectCheck<'_> {
         } else {
             return;
         };
+
         self.context.report_lazily(&self.at("fallback"), || {
             let scripted = self.tables.iter().filter(|(_, table)| !is_model(table));
             let names = scripted.map(|(name, _)| name.as_str());
@@ -152,6 +156,7 @@ impl DialectCheck<'_> {
         if !self.context.check_inside(path, &self.at("file")) || self.context.is_full() {
             return None;
         }
+
         let problem = match (self.context.read)(path) {
             Ok(bytes) if bytes.len() <= DIALECT_BYTES_MAX.min(*bytes_left) => {
                 *bytes_left -= bytes.len();

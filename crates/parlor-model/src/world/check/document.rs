@@ -9,9 +9,9 @@ use toml_parser::decoder::Encoding;
 use toml_parser::parser::{EventReceiver, parse_document};
 use toml_parser::{ErrorSink, ParseError, Source, Span};
 
-/// Largest world file, in bytes: enough for as many characters as a world may have.
+/// The maximum size of a world file, in bytes. It is enough for the largest cast.
 pub(super) const SOURCE_BYTES_MAX: usize = 32 << 20;
-/// Deepest nesting of tables and lists.
+/// The maximum nesting depth of tables and lists.
 pub(super) const DEPTH_MAX: usize = 64;
 /// With more syntax errors than this, checking stops.
 const SYNTAX_ERRORS_MAX: usize = 200;
@@ -39,9 +39,10 @@ impl<'s> Document<'s> {
             findings.add_with_help(0, message, help);
             return None;
         }
-        if !is_sane(source, findings) {
+        if !is_parseable(source, findings) {
             return None;
         }
+
         let (table, errors) = DeTable::parse_recoverable(source);
         for error in errors {
             let span = error.span().unwrap_or(0..0);
@@ -110,8 +111,8 @@ fn json(value: &Spanned<DeValue<'_>>, findings: &mut Findings) -> Option<Value> 
             return Some(Value::Array(entries.collect()));
         }
         DeValue::Table(table) => return Some(Value::Object(object(table, findings))),
-        DeValue::Integer(integer) => whole(integer),
-        DeValue::Float(float) => float.as_str().parse().ok().and_then(fraction),
+        DeValue::Integer(integer) => parse_integer(integer),
+        DeValue::Float(float) => float.as_str().parse().ok().and_then(normalize_float),
     };
     if number.is_none() {
         findings.add(value.span().start, || {
@@ -130,7 +131,7 @@ fn object(table: &DeTable<'_>, findings: &mut Findings) -> Map<String, Value> {
         .collect()
 }
 
-fn whole(integer: &DeInteger<'_>) -> Option<Number> {
+fn parse_integer(integer: &DeInteger<'_>) -> Option<Number> {
     let digits = integer.as_str();
     let radix = integer.radix();
     i64::from_str_radix(digits, radix)
@@ -140,7 +141,7 @@ fn whole(integer: &DeInteger<'_>) -> Option<Number> {
 }
 
 /// `10.0` becomes `10`: JSON Schema treats it as an integer, so the code that reads the setting must too.
-fn fraction(float: f64) -> Option<Number> {
+fn normalize_float(float: f64) -> Option<Number> {
     const EXACT_MAX: f64 = 9_007_199_254_740_992.0;
     if float.fract() == 0.0 && float.abs() <= EXACT_MAX {
         return Some(Number::from(float as i64));
@@ -172,7 +173,7 @@ fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
 
 /// Scans the file without building a tree; false if it is too deeply nested or hopelessly broken. Later stages can
 /// then recurse safely.
-fn is_sane(source: &str, findings: &mut Findings) -> bool {
+fn is_parseable(source: &str, findings: &mut Findings) -> bool {
     let tokens = Source::new(source).lex().into_vec();
     let mut gauge = DepthGauge::default();
     let mut errors = FirstErrors::default();
@@ -182,6 +183,7 @@ fn is_sane(source: &str, findings: &mut Findings) -> bool {
         findings.add_with_help(at, message, "such a file needs no more than four levels");
         return false;
     }
+
     if !errors.more {
         return true;
     }

@@ -23,6 +23,7 @@ pub(super) fn find(
     if !context.check_inside(directory, at) {
         return faces;
     }
+
     let mut total_bytes = 0;
     for character in cast {
         let found = Face::EXTENSIONS.iter().find_map(|extension| {
@@ -32,12 +33,14 @@ pub(super) fn find(
         let Some((path, bytes)) = found else {
             continue;
         };
+
         total_bytes += bytes.len();
         if total_bytes > FACES_BYTES_MAX {
-            let most = FACES_BYTES_MAX >> 20;
-            context.report(at, format!("the faces take more than {most} MiB together"));
+            let mib = FACES_BYTES_MAX >> 20;
+            context.report(at, format!("the faces take more than {mib} MiB together"));
             break;
         }
+
         match Face::new(bytes) {
             Ok(face) => {
                 character.picture = true;

@@ -1,4 +1,4 @@
-//! Collects what is wrong with a file and gives each its line and column.
+//! Collects the problems of a file, and computes the line and column of each.
 
 use super::FileProblem;
 
@@ -40,13 +40,13 @@ pub(super) struct Findings {
 }
 
 impl Findings {
-    /// Adds a problem at a byte offset. `say` is called only if the problem is listed, so that a file full of the
-    /// same mistake does not search for a suggestion every time.
-    pub(super) fn add<S: Into<Diagnosis>>(&mut self, at: usize, say: impl FnOnce() -> S) {
+    /// Adds a problem at a byte offset. `diagnose` is called only if the problem is listed, so that
+    /// a file full of the same mistake does not search for a suggestion every time.
+    pub(super) fn add<S: Into<Diagnosis>>(&mut self, at: usize, diagnose: impl FnOnce() -> S) {
         if self.is_full() {
             self.unlisted += 1;
         } else {
-            self.list.push((at, say().into()));
+            self.list.push((at, diagnose().into()));
         }
     }
 
@@ -92,7 +92,8 @@ impl Findings {
             let rest = Diagnosis::new(message, "fix these first".to_owned());
             self.list.push((last, rest));
         }
-        // One pass over the source for all problems, also when the file is one long line.
+
+        // Compute all positions in one pass, which stays fast even if the file is one long line.
         let mut offset = 0;
         let mut line = 1;
         let mut column = 1;
@@ -114,6 +115,7 @@ impl Findings {
                 help,
             });
         }
+
         problems.dedup();
         problems
     }

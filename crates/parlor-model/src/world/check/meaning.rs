@@ -29,18 +29,22 @@ impl CheckContext<'_> {
         let retention = self.retention(file.world.retention.as_deref());
         let dialects = dialects::check(self, &file.dialects);
         let mut cast = cast::check(self, &file.characters);
+
         if file.characters.len() == 1 && file.routing.answers.is_none() {
             let alone = "there is only 1 [[characters]], but at least 2 are needed";
             self.report("/characters", alone);
         }
+
         let places = places::check(self, &file.places, &dialects);
         places::assign(self, &file, &places, &mut cast);
+
         let has_bots = file.mechanics.contains_key("bots");
         let routing = routes::routing(self, &file.routing, has_bots, name.as_ref(), &cast);
         if let (Some(routing), Some(name)) = (&routing, &name) {
             routes::of_places(self, routing, name, &places.list);
         }
         routes::aliases(self, &file.trigger.aliases);
+
         self.mechanics(&file.mechanics, &dialects, &cast);
         self.sessions(&file.mechanics, file.world.access);
         let schedule = self.schedule(file.schedule.as_ref(), file.trigger.start);
@@ -52,6 +56,7 @@ impl CheckContext<'_> {
         let plot = plot::check(self, &file, &cast, &places.list, &crisis_phrases);
         let faces = file.world.faces.as_deref();
         let faces = faces::find(self, faces, &mut cast.characters);
+
         let name = name?;
         let world = World {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
@@ -122,6 +127,7 @@ impl CheckContext<'_> {
                 let path: String = path.collect();
                 format!("/mechanics/{}{path}", escape(name))
             };
+
             for (key, dialect, needs) in (entry.dialects)(settings) {
                 places::dialect(self, kinds, &dialect, needs, &at(key));
             }
@@ -193,12 +199,14 @@ impl CheckContext<'_> {
             }
             return None;
         };
+
         let times = schedule.cron.iter().enumerate();
         for (index, time) in times.filter(|(_, time)| !Schedule::is_time(time)) {
             let message = format!("'{}' is not a valid cron time", shorten(time));
             let help = "write minute, hour, day of month, month, day of week: 0 6 * * *";
             self.report_with_help(&format!("/schedule/cron/{index}"), message, help);
         }
+
         match Schedule::new(&schedule.cron, &schedule.zone, schedule.batch) {
             Err(ScheduleError::Zone) => {
                 let message = format!("'{}' is not a time zone", shorten(&schedule.zone));

@@ -41,6 +41,7 @@ pub(super) fn check(
         complete: true,
         by_word: HashMap::with_capacity(2 * tables.len()),
     };
+
     let mut ports: HashMap<u16, &str> = HashMap::new();
     let mut vias = Vec::new();
     let named = tables
@@ -54,6 +55,7 @@ pub(super) fn check(
             places.complete = false;
             continue;
         };
+
         if places.by_word.contains_key(&table.name) {
             let message = format!("there are two places '{}'", shorten(&table.name));
             context.report_with_help(&at("name"), message, "give one of them another name");
@@ -77,6 +79,7 @@ pub(super) fn check(
         if let Some(via) = &table.via {
             vias.push((places.list.len(), via.as_str(), at("via")));
         }
+
         places.by_word.insert(table.name.clone(), places.list.len());
         places.by_word.insert(slug.to_string(), places.list.len());
         places.list.push(Place {
@@ -89,6 +92,7 @@ pub(super) fn check(
             ..Place::new(slug, table.name.clone())
         });
     }
+
     for (number, via, at) in vias {
         route_via(context, &mut places, number, via, &at);
     }
@@ -100,6 +104,7 @@ fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via
     let Some(slug) = place(context, via, places, at) else {
         return;
     };
+
     let own = places.list[number].slug.clone();
     let mut before = Some(&slug);
     while let Some(passed) = before {
@@ -112,6 +117,7 @@ fn route_via(context: &CheckContext<'_>, places: &mut Places, number: usize, via
         let passed = places.by_word.get(passed.as_str());
         before = passed.and_then(|number| places.list[*number].via.as_ref());
     }
+
     if let Some(passage) = places.by_word.get(slug.as_str()) {
         places.list[*passage].is_passage = true;
     }
@@ -167,6 +173,7 @@ pub(super) fn assign(
         let help = "add [[places]], or use \"character\"";
         context.report_with_help("/routing/inbox", message, help);
     }
+
     let friends: Vec<Vec<Slug>> = {
         let known: HashMap<&str, &Slug> = cast
             .characters
@@ -178,6 +185,7 @@ pub(super) fn assign(
             .map(|(index, table)| friends(context, index, table, cast, &known))
             .collect()
     };
+
     let names = cast.characters.iter().map(|who| who.name.clone());
     let by_name: HashMap<Name, usize> = names.zip(0..).collect();
     for ((index, table), friends) in file.characters.iter().enumerate().zip(friends) {
@@ -194,13 +202,14 @@ pub(super) fn assign(
             character.friends = friends;
         }
     }
+
     if needed.is_some() && places.complete {
-        enough_room(context, places, cast.characters.len());
+        check_capacity(context, places, cast.characters.len());
     }
 }
 
 /// If every place has a capacity, their total must exceed the size of the cast, or nobody could ever move.
-fn enough_room(context: &CheckContext<'_>, places: &Places, cast: usize) {
+fn check_capacity(context: &CheckContext<'_>, places: &Places, cast: usize) {
     let capacities = places.list.iter().map(|place| place.capacity);
     let Some(room) = capacities.map(|c| c.map(u64::from)).sum::<Option<u64>>() else {
         return;

@@ -27,6 +27,7 @@ pub(super) fn check(
     if file.facts.is_empty() && file.actions.is_empty() && file.mystery.is_none() {
         return WorldPlot::default();
     }
+
     let numbered = file.facts.iter().enumerate();
     let check = PlotCheck {
         context,
@@ -42,6 +43,7 @@ pub(super) fn check(
             .filter_map(|(index, fact)| Some((fact.id.as_deref()?, index)))
             .collect(),
     };
+
     let mut facts = FactBook::default();
     facts.extend(phrases, check.facts().into_iter().map(Arc::new));
     WorldPlot {
@@ -57,7 +59,7 @@ struct PlotCheck<'a> {
     is_cast_complete: bool,
     names: CircleNames,
     in_cast: HashSet<CircleMember>,
-    /// The place in the file of each fact that has an id.
+    /// Maps the id of each fact that has one to the fact's index in the file.
     named_facts: BTreeMap<&'a str, usize>,
 }
 
@@ -103,7 +105,7 @@ impl PlotCheck<'_> {
         )
     }
 
-    /// The place in the file of the fact with this id.
+    /// Returns the index of the fact with this id, and reports an unknown id.
     fn fact_named(&self, name: &str, at: &str) -> Option<usize> {
         let found = self.named_facts.get(name).copied();
         if found.is_none() {
@@ -152,8 +154,9 @@ impl PlotCheck<'_> {
             self.context
                 .report_with_help("/mystery/facts_min", message, "ask for fewer");
         }
+
         let at = "/mystery/culprit";
-        // The schema reports a missing one.
+        // The schema has already reported a missing culprit.
         let name = Some(&table.culprit).filter(|name| !name.is_empty())?;
         let CircleMember::Character(culprit) = self.member(name, at)? else {
             self.context.report_with_help(
@@ -163,6 +166,7 @@ impl PlotCheck<'_> {
             );
             return None;
         };
+
         Some(Mystery {
             briefing: table.briefing.trim().to_owned(),
             questions: table.questions.clone(),

@@ -9,11 +9,12 @@ use crate::world::route::PLACEHOLDERS;
 use crate::world::{ExchangeKind, InboxKind, Place, Routing, Template};
 use std::collections::HashMap;
 
-/// Longest name of a queue or key, in bytes (AMQP 0-9-1, short string).
+/// The maximum length of a queue's name or a key, in bytes (AMQP 0-9-1, short string).
 const NAME_BYTES_MAX: usize = 255;
-/// Longest name of an exchange, in bytes; leaves room for what is derived from it.
+/// The maximum length of an exchange's name, in bytes. It leaves room for the names that are
+/// derived from it.
 const EXCHANGE_BYTES_MAX: usize = 120;
-/// Longest alias, in bytes.
+/// The maximum length of an alias, in bytes.
 const ALIAS_BYTES_MAX: usize = 200;
 /// Paths that the server itself uses.
 const RESERVED_PATHS: [&str; 8] = [
@@ -37,6 +38,7 @@ pub(super) fn routing(
 ) -> Option<Routing> {
     let exchange = exchange(context, table.exchange.name.as_deref());
     kinds(context, table, has_bots);
+
     let (queue, key) = match table.inbox {
         InboxKind::Character => ("{world}.{slug}", "{slug}"),
         InboxKind::Conversation => ("{a}-{b}", "{a}-{b}"),
@@ -48,6 +50,7 @@ pub(super) fn routing(
     let key = table.key.as_deref().unwrap_or(key);
     let key = template(context, table.inbox, "key", key);
     answers(context, table);
+
     let world = world?;
     let routing = Routing {
         prefix: String::new(),
@@ -59,6 +62,7 @@ pub(super) fn routing(
         answers: table.answers.clone(),
         shards: table.shards.unwrap_or(1),
     };
+
     if routing.inbox == InboxKind::Character && routing.has_distinct_inboxes() {
         inboxes(context, &routing, world, cast);
     }
@@ -81,8 +85,8 @@ fn kinds(context: &CheckContext<'_>, table: &RoutingTable, has_bots: bool) {
         let help = "leave 'shards' out, or set inbox = \"shared\"";
         context.report_with_help("/routing/shards", message, help);
     }
-    let is_apart = table.inbox != InboxKind::Shared;
-    if is_apart && table.exchange.kind == ExchangeKind::Fanout {
+    let has_separate_inboxes = table.inbox != InboxKind::Shared;
+    if has_separate_inboxes && table.exchange.kind == ExchangeKind::Fanout {
         let message = "a fanout exchange would hand every message to everybody";
         let help = "use \"direct\" or \"topic\", or inbox = \"shared\"";
         context.report_with_help("/routing/exchange/type", message, help);
@@ -147,6 +151,7 @@ fn template(
     if let Some(wrong) = reserved(text) {
         context.report(at, format!("'{key}' {wrong}"));
     }
+
     let same_for = |whom: &str, help| {
         context.report_with_help(at, format!("'{key}' is the same for {whom}"), help);
     };
@@ -173,6 +178,7 @@ fn template(
         }
         InboxKind::Shared => return Some(template),
     };
+
     for name in PLACEHOLDERS {
         if template.uses(name) && name != "world" && !own.contains(&name) {
             let own: Vec<_> = own.iter().map(|own| format!("{{{own}}}")).collect();
@@ -190,6 +196,7 @@ fn inboxes(context: &CheckContext<'_>, routing: &Routing, world: &Slug, cast: &C
     let dead_letters = routing.topology(world, &[]).dead_letters;
     let mut owners: HashMap<String, &str> = HashMap::with_capacity(cast.characters.len());
     owners.insert(dead_letters, "the dead letters");
+
     for character in &cast.characters {
         let inbox = routing.inbox_of(world, character);
         let longest = inbox.len().max(routing.key_of(world, character).len());
@@ -221,6 +228,7 @@ pub(super) fn of_places(
     let dead_letters = routing.topology(world, &[]).dead_letters;
     let mut owners: HashMap<String, &str> = HashMap::with_capacity(places.len());
     owners.insert(dead_letters, "the dead letters");
+
     for place in places {
         let (inbox, key) = routing.of_place(world, place);
         let inbox = place.queue.clone().unwrap_or(inbox);

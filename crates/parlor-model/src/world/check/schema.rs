@@ -9,8 +9,8 @@ use serde_json::{Map, Value, json};
 /// The schema for checking this file: the cast is optional if one of its mechanics brings its own.
 pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
     let mut schema = strict(vocabulary);
-    let mut brings = bringing_casts(vocabulary);
-    if brings.any(|name| !file["mechanics"][name].is_null()) {
+    let mut with_own_cast = mechanics_with_own_cast(vocabulary);
+    if with_own_cast.any(|name| !file["mechanics"][name].is_null()) {
         let _ = relax(&mut schema);
     }
     schema
@@ -19,22 +19,22 @@ pub(super) fn for_file(vocabulary: &Vocabulary, file: &Value) -> Value {
 /// The JSON Schema (draft 2020-12) of a world file, for editors. A conditional says when the cast is optional.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
     let mut schema = strict(vocabulary);
-    let brings: Vec<_> = bringing_casts(vocabulary).collect();
-    if brings.is_empty() {
+    let with_own_cast: Vec<_> = mechanics_with_own_cast(vocabulary).collect();
+    if with_own_cast.is_empty() {
         return schema;
     }
-    let least = relax(&mut schema);
-    let any_of: Vec<_> = brings
+    let min_items = relax(&mut schema);
+    let any_of: Vec<_> = with_own_cast
         .iter()
         .map(|name| json!({ "required": [name] }))
         .collect();
     schema["if"] =
         json!({ "required": ["mechanics"], "properties": { "mechanics": { "anyOf": any_of } } });
-    schema["else"] = json!({ "required": ["characters"], "properties": { "characters": { "minItems": least } } });
+    schema["else"] = json!({ "required": ["characters"], "properties": { "characters": { "minItems": min_items } } });
     schema
 }
 
-fn bringing_casts(vocabulary: &Vocabulary) -> impl Iterator<Item = &'static str> {
+fn mechanics_with_own_cast(vocabulary: &Vocabulary) -> impl Iterator<Item = &'static str> {
     let mechanics = vocabulary.mechanics.iter();
     mechanics
         .filter(|entry| entry.brings_cast)
@@ -113,7 +113,7 @@ fn point_to_root(schema: &mut Value, mechanic: &str) {
 pub(super) fn tidy(schema: &mut Value) {
     match schema {
         Value::Object(object) => {
-            if object.get("default").is_some_and(is_nothing) {
+            if object.get("default").is_some_and(is_empty) {
                 object.shift_remove("default");
             }
             if let Some(Value::String(description)) = object.get_mut("description") {
@@ -130,7 +130,7 @@ pub(super) fn tidy(schema: &mut Value) {
     }
 }
 
-fn is_nothing(value: &Value) -> bool {
+fn is_empty(value: &Value) -> bool {
     match value {
         Value::Null => true,
         Value::String(text) => text.is_empty(),

@@ -42,6 +42,7 @@ pub(super) fn check(
             });
         }
     };
+
     let mut invalid = Vec::new();
     for violation in &validator.violations(json) {
         let difference = Difference {
@@ -51,13 +52,14 @@ pub(super) fn check(
         difference.report(extent, findings);
         invalid.extend(difference.invalid());
     }
+
     for pointer in invalid {
-        take_out(json, &pointer);
+        remove_value(json, &pointer);
     }
 }
 
 /// Removes the value at `pointer`; for a list entry, the whole list, because indexes must not shift.
-fn take_out(json: &mut Value, pointer: &str) {
+fn remove_value(json: &mut Value, pointer: &str) {
     let Some((parent, last)) = pointer.rsplit_once('/') else {
         *json = Value::Object(serde_json::Map::new());
         return;
@@ -66,7 +68,7 @@ fn take_out(json: &mut Value, pointer: &str) {
         Some(Value::Object(object)) => {
             object.shift_remove(&unescape(last));
         }
-        Some(Value::Array(_)) => take_out(json, parent),
+        Some(Value::Array(_)) => remove_value(json, parent),
         _ => {}
     }
 }
@@ -91,7 +93,7 @@ impl Difference<'_> {
         &self.violation.rule[self.violation.keyword]
     }
 
-    fn is_about_what_is_missing(&self) -> bool {
+    fn is_about_missing_value(&self) -> bool {
         matches!(self.violation.keyword, "required" | "minItems")
     }
 
@@ -99,7 +101,7 @@ impl Difference<'_> {
     fn invalid(&self) -> Option<String> {
         match self.violation.detail {
             // Every key has a default when deserialized; see [`crate::world::file`].
-            _ if self.is_about_what_is_missing() => None,
+            _ if self.is_about_missing_value() => None,
             ViolationDetail::Unknown(key) => Some(self.pointer_to(key)),
             _ => Some(self.pointer().to_owned()),
         }
@@ -112,7 +114,7 @@ impl Difference<'_> {
     fn report(&self, extent: Extent, findings: &mut Findings) {
         let value_at = || self.document.value_at(self.pointer());
         match &self.violation.detail {
-            _ if self.is_about_what_is_missing() && extent == Extent::Fragment => {}
+            _ if self.is_about_missing_value() && extent == Extent::Fragment => {}
             ViolationDetail::Unknown(key) => {
                 let key_at = self.document.key_at(&self.pointer_to(key));
                 findings.add(key_at, || self.unknown_key(key));
@@ -123,7 +125,7 @@ impl Difference<'_> {
                     Difference { violation, ..*self }.report(extent, findings);
                 }
             }
-            _ => findings.add(value_at(), || self.odd_value()),
+            _ => findings.add(value_at(), || self.wrong_value()),
         }
     }
 
@@ -177,7 +179,7 @@ impl Difference<'_> {
     }
 
     /// What is wrong with a value.
-    fn odd_value(&self) -> Diagnosis {
+    fn wrong_value(&self) -> Diagnosis {
         let label = label(self.pointer());
         let value = self.violation.value;
         match self.violation.keyword {
@@ -194,7 +196,7 @@ impl Difference<'_> {
                 let written = value.as_str().map(shorten).unwrap_or_default();
                 (format!("{label} can't be '{written}'"), self.description()).into()
             }
-            keyword => self.odd_size().unwrap_or_else(|| {
+            keyword => self.wrong_size().unwrap_or_else(|| {
                 let rule = shorten(&format!("{keyword} {}", self.given()));
                 let message = format!("{label} breaks the schema's rule {rule}");
                 (message, self.description()).into()
@@ -203,7 +205,7 @@ impl Difference<'_> {
     }
 
     /// What is wrong with the length of a text, list or table.
-    fn odd_size(&self) -> Option<Diagnosis> {
+    fn wrong_size(&self) -> Option<Diagnosis> {
         let label = label(self.pointer());
         let value = self.violation.value;
         let limit = self.given();
@@ -211,7 +213,7 @@ impl Difference<'_> {
             1 => format!("there is only 1 {}", entries_of(self.pointer())),
             count => format!("there are {count} {}", entries_of(self.pointer())),
         };
-        let said = match self.violation.keyword {
+        let message = match self.violation.keyword {
             "minLength" => format!("{label} is empty"),
             "maxLength" => {
                 let chars = value.as_str().map_or(0, |text| text.chars().count());
@@ -222,7 +224,7 @@ impl Difference<'_> {
             "maxProperties" => format!("{} has more than {limit} keys", table(self.pointer())),
             _ => return None,
         };
-        Some(said.into())
+        Some(message.into())
     }
 
     fn description(&self) -> Option<String> {
@@ -254,13 +256,13 @@ impl Difference<'_> {
 
 /// The alternative that the author most likely meant: the non-null one with the fewest errors.
 fn closest<'c, 'a>(branches: &'c [Vec<Violation<'a>>]) -> &'c [Violation<'a>] {
-    let wants_nothing = |errors: &[Violation<'_>]| {
+    let expects_null = |errors: &[Violation<'_>]| {
         let mut errors = errors.iter();
         errors.any(|error| error.keyword == "type" && error.rule["type"] == "null")
     };
     branches
         .iter()
-        .filter(|errors| !wants_nothing(errors))
+        .filter(|errors| !expects_null(errors))
         .min_by_key(|errors| errors.len())
         .map(Vec::as_slice)
         .unwrap_or_default()

@@ -21,6 +21,7 @@ pub(super) fn of<'a>(
         .clone()
         .map(|(name, written)| written.is_none().then(|| bare(name)))
         .collect();
+
     let mut claims: HashMap<Slug, Claim<'_>> = HashMap::with_capacity(derived.len());
     for ((name, written), derived) in named.clone().zip(&derived) {
         let slug = match (written, derived) {
@@ -37,10 +38,12 @@ pub(super) fn of<'a>(
         });
         claim.is_contested |= claim.name.to_lowercase() != name.to_lowercase();
     }
+
     let is_contested = |slug: &Slug| claims.get(slug).is_some_and(|claim| claim.is_contested);
     if !claims.values().any(|claim| claim.is_contested) {
         return derived;
     }
+
     let written = named.clone().filter_map(|(_, slug)| Slug::new(slug?).ok());
     let uncontested = derived.iter().flatten().filter(|slug| !is_contested(slug));
     let mut taken: HashSet<Slug> = written.chain(uncontested.cloned()).collect();
@@ -83,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn names_that_give_one_slug_are_told_apart_whoever_comes_first() {
+    fn conflicting_names_get_distinct_slugs_in_any_order() {
         let names = ["Иван 2", "Анна 2", "Ross", "Ann-Marie", "Ann Marie"].map(|name| (name, None));
         let derived = slugs(&names);
         assert!(derived[0].starts_with("ivan-2-") && derived[1].starts_with("anna-2-"));
@@ -92,19 +95,20 @@ mod tests {
             5,
             "{derived:?}"
         );
-        let mut turned = names;
-        turned.reverse();
-        let mut again = slugs(&turned);
+        let mut reversed = names;
+        reversed.reverse();
+        let mut again = slugs(&reversed);
         again.reverse();
         assert_eq!(again, derived);
     }
 
     #[test]
-    fn who_has_a_slug_in_writing_keeps_it() {
+    fn an_explicit_slug_is_kept() {
         let derived = slugs(&[("Zoé", Some("zo")), ("Zoë", None), ("Bo", Some("x"))]);
         assert_eq!((derived[0].as_str(), derived[2].as_str()), ("", ""));
         assert!(derived[1].starts_with("zoe-"), "{derived:?}");
-        // That is a mistake of whoever wrote it, and is reported.
+        // An explicit slug that takes another name's is the author's mistake, which is reported
+        // later.
         assert_eq!(
             slugs(&[("Garden", None), ("Yard", Some("garden"))])[0],
             "garden"

@@ -1,11 +1,12 @@
-//! What a character can do besides speaking. Parlor only reports it.
+//! Actions: what a character can do besides speaking. Parlor only reports them, and another program
+//! carries them out.
 
 use super::{CastCircle, PersonCondition};
 use crate::json_schema::{Validator, ViolationDetail};
 use crate::past_talks::TermRun;
 use serde_json::Value;
 
-/// Of one action's arguments, as JSON.
+/// The maximum size of one action's arguments, as JSON.
 const ARGUMENT_BYTES_MAX: usize = 4_096;
 
 #[derive(Debug, Clone)]
@@ -19,11 +20,11 @@ pub struct WorldAction {
     pub rules: Vec<ActionRule>,
 }
 
-/// When a scripted character does it.
+/// A rule that says when a scripted character takes an action.
 #[derive(Debug, Clone)]
 pub struct ActionRule {
     pub when: Vec<TermRun>,
-    /// True if a line need not request one of the phrases.
+    /// True if it is enough that a line mentions one of the phrases, without requesting it.
     pub on_mention: bool,
     pub arguments: Value,
     pub says: Option<String>,
@@ -31,7 +32,7 @@ pub struct ActionRule {
 
 impl WorldAction {
     /// # Errors
-    /// What is wrong with the arguments, for their author or for a model.
+    /// Returns what is wrong with the arguments, worded for their author or for a model.
     pub fn check(&self, arguments: &Value) -> Result<(), String> {
         let written = arguments.to_string();
         // PostgreSQL stores no NUL in JSON.
@@ -40,6 +41,7 @@ impl WorldAction {
                 "the arguments must be at most {ARGUMENT_BYTES_MAX} bytes, without a NUL"
             ));
         }
+
         let schema = Validator::new(&self.parameters).map_err(|error| error.to_string())?;
         let Some(wrong) = schema.violations(arguments).into_iter().next() else {
             return Ok(());

@@ -1,4 +1,4 @@
-//! Facts, found by their id, their witnesses and their words.
+//! Indexes facts by their id, their witnesses and their words.
 
 use super::{CircleMember, Fact};
 use crate::past_talks::{FoundLine, LineIndex, Past, RecallCue, RecallScope};
@@ -13,7 +13,7 @@ pub struct FactBook {
     facts: Vec<Arc<Fact>>,
     by_id: HashMap<FactId, usize>,
     by_witness: HashMap<CircleMember, Vec<usize>>,
-    /// Each fact is a talk of one line there, whose order is its place in `facts`.
+    /// Holds each fact as a talk of one line, whose order is the fact's position in `facts`.
     index: LineIndex,
 }
 
@@ -25,14 +25,15 @@ impl FactBook {
     pub fn extend(&mut self, phrases: &CrisisHelp, facts: impl IntoIterator<Item = Arc<Fact>>) {
         let mut lines = Vec::new();
         for fact in facts {
-            let place = self.facts.len();
-            self.by_id.insert(fact.id, place);
+            let position = self.facts.len();
+            self.by_id.insert(fact.id, position);
             for witness in &fact.known_by.0 {
                 self.by_witness
                     .entry(witness.clone())
                     .or_default()
-                    .push(place);
+                    .push(position);
             }
+
             let talk = ConversationId(fact.id.0);
             self.index.add_talk(talk, &[]);
             let line = RoomLine::narration(
@@ -43,16 +44,19 @@ impl FactBook {
             lines.push((
                 talk,
                 RoomLine {
-                    order: place as u32,
+                    order: position as u32,
                     ..line
                 },
             ));
+
             self.facts.push(fact);
         }
+
         self.index.append(phrases, lines);
     }
 
-    /// Its place stays taken until most places are those of withdrawn facts.
+    /// Removes a fact. Its slot stays in use until more than half of the facts are withdrawn, and
+    /// then the book is rebuilt.
     pub fn withdraw(&mut self, phrases: &CrisisHelp, id: FactId) {
         self.by_id.remove(&id);
         if self.by_id.len() * 2 < self.facts.len() {
@@ -62,30 +66,32 @@ impl FactBook {
     }
 
     pub fn get(&self, id: FactId) -> Option<&Arc<Fact>> {
-        self.by_id.get(&id).map(|place| &self.facts[*place])
+        self.by_id.get(&id).map(|position| &self.facts[*position])
     }
 
-    fn at(&self, place: usize) -> Option<&Arc<Fact>> {
-        let fact = &self.facts[place];
+    fn at(&self, position: usize) -> Option<&Arc<Fact>> {
+        let fact = &self.facts[position];
         (self.by_id.len() == self.facts.len() || self.by_id.contains_key(&fact.id)).then_some(fact)
     }
 
     /// Oldest first.
     pub fn all(&self) -> impl Iterator<Item = &Arc<Fact>> {
-        (0..self.facts.len()).filter_map(|place| self.at(place))
+        (0..self.facts.len()).filter_map(|position| self.at(position))
     }
 
-    /// Those of which the character is a first witness, oldest first.
+    /// The facts of which the character is a first witness, oldest first.
     pub fn witnessed_by(&self, me: &Character) -> Vec<&Arc<Fact>> {
         let lists = CircleMember::all_of(me).filter_map(|member| self.by_witness.get(&member));
-        let mut places: Vec<_> = lists.flatten().copied().collect();
-        places.sort();
-        places.dedup();
-        let facts = places.into_iter().filter_map(|place| self.at(place));
+        let mut positions: Vec<_> = lists.flatten().copied().collect();
+        positions.sort();
+        positions.dedup();
+        let facts = positions
+            .into_iter()
+            .filter_map(|position| self.at(position));
         facts.filter(|fact| fact.is_witnessed_by(me)).collect()
     }
 
-    /// What a line brings to mind from these books, best first.
+    /// The facts in these books that are relevant to a line, best first.
     pub fn relevant<'a>(
         books: &[&'a Self],
         cue: &RecallCue,

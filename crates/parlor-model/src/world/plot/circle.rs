@@ -1,4 +1,4 @@
-//! Some of a cast, named one by one, by their place or by their group.
+//! Subsets of a cast, which name characters individually, by their home or by their group.
 
 use crate::spelling::{shorten, suggest};
 use crate::{Character, Place, Slug};
@@ -10,13 +10,13 @@ use std::collections::BTreeMap;
 pub enum CircleMember {
     Everybody,
     Character(Slug),
-    /// Those who are at home there.
+    /// The characters whose home is this place.
     Place(Slug),
     Group(String),
 }
 
 impl CircleMember {
-    /// All that a character counts as.
+    /// All members that include this character.
     pub fn all_of(me: &Character) -> impl Iterator<Item = Self> {
         [Self::Character(me.slug.clone()), Self::Everybody]
             .into_iter()
@@ -44,7 +44,7 @@ impl CastCircle {
     }
 }
 
-/// What the names in a `known_by` can mean, in a world file and in a request.
+/// Resolves the names in `known_by`, both in a world file and in a request.
 #[derive(Debug, Default)]
 pub struct CircleNames(BTreeMap<String, Vec<CircleMember>>);
 
@@ -77,7 +77,8 @@ impl CircleNames {
         }
     }
 
-    /// What a slug or name means, in any case. `place:` and the like before it choose among several meanings.
+    /// Resolves a slug or name, ignoring case. A prefix such as `place:` chooses among several
+    /// meanings.
     pub fn find(&self, written: &str) -> Option<CircleMember> {
         match self.meanings(written)[..] {
             [only] => Some(only.clone()),

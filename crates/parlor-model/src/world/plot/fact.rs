@@ -1,4 +1,4 @@
-//! Something that is so, and who knew it first.
+//! Facts about a world, and who knew them first.
 
 use super::CastCircle;
 use crate::past_talks::{TermRun, TermSet};
@@ -7,7 +7,7 @@ use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 
 pub const FACT_CHARS_MAX: usize = 1_000;
-/// In a world file, and as many again that are posted.
+/// The maximum number of facts in a world file. The same number may be posted in addition.
 pub const FACTS_MAX: usize = 20_000;
 
 #[derive(Debug, Clone)]
@@ -19,7 +19,7 @@ pub struct Fact {
     pub secrecy: FactSecrecy,
     /// When it happened; `None` for a fact of the world file.
     pub at: Option<DateTime<Utc>>,
-    /// A first witness's own words for it.
+    /// How a first witness says it without a language model.
     pub says: Option<String>,
     /// The phrases that ask a first witness for it.
     pub asked_by: Vec<TermRun>,
@@ -32,16 +32,16 @@ pub struct Fact {
 #[derive(Debug, Clone, PartialEq)]
 pub enum FactSecrecy {
     None,
-    /// In the prompt, with the rule to keep it.
+    /// The fact is in the prompt, with an instruction to keep it secret.
     Kept,
-    /// In no prompt that answers somebody who doesn't meet the condition.
+    /// The fact is left out of prompts for people who don't meet the condition.
     Until(PersonCondition),
 }
 
-/// What a person must have earned. All of it must hold.
+/// A condition on a person. All of its parts must hold.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct PersonCondition {
-    /// The least bond that the character has with them.
+    /// The minimum bond that the character must have with them.
     pub trust: Option<f64>,
     pub knows: Vec<FactId>,
 }
@@ -66,7 +66,8 @@ impl Fact {
         self.secrecy != FactSecrecy::None
     }
 
-    /// A character that a person has made has witnessed no secret: its maker writes its instructions.
+    /// True if the character is a first witness. A character that a person created never witnesses
+    /// a secret, because that person writes its instructions.
     pub fn is_witnessed_by(&self, me: &Character) -> bool {
         self.known_by.includes(me) && (me.owner.is_none() || !self.is_secret())
     }

@@ -1,7 +1,8 @@
-//! What is so in a world, who knows it, and what characters can do.
+//! A world's facts, who knows them, and the actions that characters can take.
 //!
-//! A [`Fact`] has first witnesses. Whoever else knows it has heard a line that told it, and that is recorded with the
-//! line ([`LinePlot`]), as actions are. So it is stored, copied and deleted whenever the line is.
+//! A [`Fact`] has first witnesses. Anybody else learns it by hearing a line that tells it. That is
+//! recorded with the line ([`LinePlot`]), as actions are, so it is stored, copied and deleted
+//! together with the line.
 
 mod action;
 mod book;
@@ -37,7 +38,8 @@ pub struct Mystery {
     pub facts_min: usize,
 }
 
-/// A line with a telling or an accusation, in a talk in which a certain person has or had `seat`.
+/// A line that tells a fact or makes an accusation, in a talk in which the player has or had
+/// `seat`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CaseLine {
     pub talk: ConversationId,

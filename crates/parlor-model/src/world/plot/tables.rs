@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-/// Something that is so, and who knows it.
+/// A fact about the world, and who knows it.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["text"]))]
@@ -19,7 +19,8 @@ pub struct FactTable {
     /// Its first witnesses: characters, places (those at home there) or groups. Default: everybody.
     #[schemars(with = "Vec<String>", length(min = 1, max = 1000))]
     pub known_by: Option<Vec<String>>,
-    /// Whether they keep it. Without tell_if a script never tells it, and a model may be talked out of it.
+    /// Whether they keep it secret. Without tell_if a script never tells it, and a model may be
+    /// talked out of it.
     pub secret: bool,
     /// When a secret may be told. Until then it is in no prompt that answers that person.
     #[schemars(with = "PersonConditionTable")]
@@ -38,11 +39,12 @@ pub struct FactTable {
     pub gossip: Option<String>,
 }
 
-/// What a person must have earned. All of it must hold.
+/// A condition on a person. All of its parts must hold.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct PersonConditionTable {
-    /// The least bond that the character has with them in this talk: one kind line makes 0.3, two make 0.5.
+    /// The minimum bond that the character must have with them in this talk: one kind line makes
+    /// 0.3, two make 0.5.
     #[schemars(with = "f64", range(min = 0.0, max = 0.95))]
     pub trust: Option<f64>,
     /// The ids of facts that they have been told.
@@ -79,7 +81,7 @@ pub struct WorldActionTable {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["when"]))]
 pub struct ActionRuleTable {
-    /// Words and phrases, of which the person's line must request one.
+    /// Words and phrases. The person's line must request one of them.
     #[schemars(length(min = 1, max = 100))]
     pub when: Vec<String>,
     /// Whether it is enough that the line mentions one. Only for an action that costs the player nothing.

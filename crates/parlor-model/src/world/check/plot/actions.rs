@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// A schema goes into every prompt that offers its action.
+/// The maximum size of a schema, which goes into every prompt that offers its action.
 const SCHEMA_BYTES_MAX: usize = 8_192;
 
 impl PlotCheck<'_> {
@@ -17,9 +17,9 @@ impl PlotCheck<'_> {
         let mut actions = Vec::new();
         for (index, table) in self.file.actions.iter().enumerate() {
             let at = format!("/actions/{index}");
-            let is_fine =
+            let is_valid =
                 table.name.is_empty() || (is_tool_name(&table.name) && names.insert(&table.name));
-            if !is_fine {
+            if !is_valid {
                 let message = format!("an action can't be called '{}'", table.name.escape_debug());
                 let help = "give each a name of its own, such as open_door: a letter, then letters, digits, _ and -";
                 self.context
@@ -39,6 +39,7 @@ impl PlotCheck<'_> {
                 .report_with_help(&format!("{at}/parameters"), message, help);
             json!({})
         });
+
         let only_if = table.only_if.as_ref();
         let only_if = only_if.map(|condition| self.condition(condition, &format!("{at}/only_if")));
         let mut action = WorldAction {
@@ -49,6 +50,7 @@ impl PlotCheck<'_> {
             only_if: only_if.unwrap_or_default(),
             rules: Vec::new(),
         };
+
         for (index, rule) in table.rules.iter().enumerate() {
             let arguments = Value::Object(rule.arguments.clone());
             if let Err(why) = action.check(&arguments) {
@@ -66,7 +68,7 @@ impl PlotCheck<'_> {
     }
 }
 
-/// True for what every provider takes.
+/// True if every provider accepts this as the name of a tool.
 fn is_tool_name(name: &str) -> bool {
     name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name
@@ -74,24 +76,27 @@ fn is_tool_name(name: &str) -> bool {
             .all(|c| c.is_ascii_alphanumeric() || "_-".contains(c))
 }
 
-/// Unless its author says otherwise, an action has no arguments but those that are listed.
+/// Completes and validates an action's schema. Unless the author says otherwise, only the listed
+/// arguments are allowed.
 fn parameters(written: &Map<String, Value>) -> Result<Value, String> {
     let mut schema = written.clone();
     schema.entry("type").or_insert(json!("object"));
     schema.entry("properties").or_insert(json!({}));
     schema.entry("additionalProperties").or_insert(json!(false));
     let schema = Value::Object(schema);
+
     let text = schema.to_string();
     if schema["type"] != "object" {
         return Err("its type must be \"object\"".to_owned());
     }
-    // One that refers to itself would be checked for ever.
+    // Validation against a schema that refers to itself might never end.
     if text.len() > SCHEMA_BYTES_MAX || text.contains("\"$ref\":") {
         return Err(format!(
             "it must be written out, without $ref, in at most {SCHEMA_BYTES_MAX} bytes"
         ));
     }
     Validator::new(&schema).map_err(|error| error.to_string())?;
+
     let mut required = schema["required"]
         .as_array()
         .into_iter()

@@ -12,6 +12,7 @@ impl PlotCheck<'_> {
         let facts: Vec<_> = numbered
             .map(|(index, table)| self.fact(index, table))
             .collect();
+
         let mut ids = HashSet::new();
         for (index, fact) in facts.iter().enumerate() {
             if !fact.text.is_empty() && !ids.insert(fact.id) {
@@ -21,6 +22,7 @@ impl PlotCheck<'_> {
                     .report_with_help(&format!("/facts/{index}"), message, help);
             }
         }
+
         for index in never_told(&facts) {
             let message =
                 "this condition can never be met: the secrets that it needs wait for each other";
@@ -51,6 +53,7 @@ impl PlotCheck<'_> {
                 "leave 'gossip' out",
             );
         }
+
         let known_by = self.circle(table.known_by.as_deref(), &at("known_by"));
         Fact {
             secrecy: match &table.tell_if {
@@ -80,7 +83,7 @@ impl PlotCheck<'_> {
     }
 }
 
-/// The places of the facts that nobody can be told, in whatever order they ask.
+/// Returns the indexes of the facts that nobody can be told, in whatever order they ask.
 fn never_told(facts: &[Fact]) -> Vec<usize> {
     let mut lacking: Vec<_> = facts.iter().map(|fact| fact.needs().len()).collect();
     let mut waiting: HashMap<FactId, Vec<usize>> = HashMap::new();
@@ -89,6 +92,7 @@ fn never_told(facts: &[Fact]) -> Vec<usize> {
             waiting.entry(*needed).or_default().push(index);
         }
     }
+
     let mut told: Vec<_> = (0..facts.len())
         .filter(|index| lacking[*index] == 0)
         .collect();
@@ -100,6 +104,7 @@ fn never_told(facts: &[Fact]) -> Vec<usize> {
             }
         }
     }
+
     (0..facts.len())
         .filter(|index| lacking[*index] > 0)
         .collect()
