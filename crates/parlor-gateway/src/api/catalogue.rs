@@ -84,9 +84,11 @@ pub(crate) async fn import(
             Problem::not_found("unknown_world", "this server has no world to import into")
         })?,
     };
+
     let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
     require_changeable_cast(&app)?;
     let card = parse_card(bytes).await?;
+
     let slug = query.slug.map(Slug::new).transpose();
     let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
     let options = ImportOptions {
@@ -95,11 +97,13 @@ pub(crate) async fn import(
         requester: Requester::Operator,
         id: (app.ids)(),
     };
+
     let now = app.clock.now();
     let mut importer = CardImporter::new(&*app.store, &world);
     let imported = importer.import(&card, &options, now).await;
     let imported = imported.map_err(refused)?;
     app.director.look_for_newcomers(&world.name).await;
+
     let status = if imported.replaced {
         StatusCode::OK
     } else {
@@ -120,7 +124,7 @@ pub(crate) async fn import(
     Ok((status, Json(imported)).into_response())
 }
 
-/// Reads a card's file on a thread of its own: a large one takes a while to unpack.
+/// Parses a card's file on a blocking thread, because a large one takes a while to unpack.
 pub(super) async fn parse_card(bytes: Vec<u8>) -> Result<Card, Problem> {
     let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
     read.map_err(|_| Problem::internal())?
@@ -175,6 +179,7 @@ pub(crate) async fn remove(
     viewer.operate()?;
     let world = app.world(&world)?;
     require_changeable_cast(&app)?;
+
     let Some(kept) = find_listing(&viewer, &app, &world, &slug).await? else {
         return Err(match viewer.find(&world, &slug) {
             Some(character) if character.origin == Origin::World => Problem::conflict(
@@ -184,16 +189,19 @@ pub(crate) async fn remove(
             _ => unknown_character(&world, &slug),
         });
     };
+
     viewer.may_remove(&world, &kept)?;
     let removed = app.store.remove_character(&world.name, &kept.slug, None);
     if !removed.await? {
         return Err(unknown_character(&world, &slug));
     }
+
     if let Some(owner) = kept.owner {
         tracing::warn!(admin = %viewer.name(), account = %owner,
             world.name = %world.name, character.slug = %kept.address,
             "an administrator deleted a character that somebody made");
     }
+
     app.director.look_for_newcomers(&world.name).await;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -207,12 +215,12 @@ async fn find_listing(
     text: &str,
 ) -> Result<Option<CatalogueListing>, Problem> {
     let id: Option<Uuid> = text.parse().ok();
-    let is_meant = |one: &CatalogueListing| {
-        let is_called = one.address.as_str() == text;
-        is_called || id == Some(character_id(&world.name, &one.slug))
+    let is_match = |one: &CatalogueListing| {
+        let has_address = one.address.as_str() == text;
+        has_address || id == Some(character_id(&world.name, &one.slug))
     };
     let mut listed = app.store.catalogue(&world.name).await?;
-    listed.retain(|one| is_meant(one) && (viewer.is_admin() || !one.is_apart));
+    listed.retain(|one| is_match(one) && (viewer.is_admin() || !one.is_apart));
     listed.sort_by_key(|one| one.is_apart);
     if listed.len() > 1 && listed[0].is_apart {
         return Err(Problem::conflict(
@@ -281,6 +289,7 @@ pub(super) async fn picture_response(
         }
         None => None,
     };
+
     // Stored pictures were validated, but bytes that aren't a picture are still never served as one.
     let face = world.visiting.faces.get(&character.slug);
     let face = face.map(|face| (face.media_type, face.bytes.clone()));
@@ -290,6 +299,7 @@ pub(super) async fn picture_response(
         let detail = format!("there is no picture of '{}'", character.address());
         return Err(Problem::not_found("no_picture", detail));
     };
+
     let policy = [(header::CONTENT_SECURITY_POLICY, POLICY)];
     Ok((policy, etag::answer(headers, media, bytes)).into_response())
 }

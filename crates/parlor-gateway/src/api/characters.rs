@@ -73,12 +73,14 @@ pub(crate) async fn character(
     let world = app.enter(&viewer, &world)?;
     let character = viewer.find(&world, &slug);
     let character = character.ok_or_else(|| unknown_character(&world, &slug))?;
+
     let store = &app.store;
     let mut lines = store
         .witnessed(&world.name, &character.name, WITNESSED_MAX)
         .await?;
     lines.retain(|line| world.may_remember(character, line));
     let bonds = mood::bonds(&character.name, &lines);
+
     let mut living = app.living().await?.into_iter();
     let present = living.any(|role| role.acts_for(&world.name, &character.slug));
     Ok(Json(CharacterDetail {

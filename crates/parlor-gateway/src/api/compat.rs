@@ -1,4 +1,5 @@
-//! Routes named in the worlds' briefs: aliases that start a conversation, and the latest lines as one flat list.
+//! Routes that are kept for compatibility: aliases that start a conversation, and the latest lines
+//! as one flat list.
 
 use crate::access::Viewer;
 use crate::api::travel::json::RunBegun;

@@ -21,7 +21,7 @@ use uuid::Uuid;
 
 /// The header that makes a start idempotent.
 const IDEMPOTENCY_KEY: &str = "idempotency-key";
-/// Longest such key, in bytes.
+/// The maximum length of an idempotency key, in bytes.
 const KEY_BYTES_MAX: usize = 200;
 
 /// A request for a conversation; omitted fields are drawn by the world's dice.
@@ -70,6 +70,7 @@ pub(crate) async fn start(
     let world = app.enter(&viewer, &world)?;
     // Validate before storing the key, so that a caller can fix a request and reuse its key.
     check(&viewer, app.limits, &world, &body)?;
+
     let key = match idempotency_key(&headers)? {
         Some(key) => {
             derived_key(
@@ -82,6 +83,7 @@ pub(crate) async fn start(
         }
         None => (app.ids)(),
     };
+
     let request = StartRequest {
         from: body.from,
         to: body.to,
@@ -115,6 +117,7 @@ fn check(
             "'from' and 'to' are the same character: name two, or leave one out",
         ));
     }
+
     if let Some(text) = &body.message {
         check_text("message", text, limits.text_bytes_max, "message_too_long")?;
     }
@@ -182,15 +185,22 @@ pub(crate) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
     let Some(value) = headers.get(IDEMPOTENCY_KEY) else {
         return Ok(None);
     };
-    let good = |key: &&str| {
+    let is_valid = |key: &&str| {
         (1..=KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|b| b.is_ascii_graphic())
     };
-    value.to_str().ok().filter(good).map(Some).ok_or_else(|| {
-        Problem::malformed(
-            "invalid_idempotency_key",
-            format!("the idempotency key must be 1 to {KEY_BYTES_MAX} visible ASCII characters"),
-        )
-    })
+    value
+        .to_str()
+        .ok()
+        .filter(is_valid)
+        .map(Some)
+        .ok_or_else(|| {
+            Problem::malformed(
+                "invalid_idempotency_key",
+                format!(
+                    "the idempotency key must be 1 to {KEY_BYTES_MAX} visible ASCII characters"
+                ),
+            )
+        })
 }
 
 /// Derives a stable id from the world and the caller's idempotency key. Fails if the caller has already used
@@ -217,8 +227,8 @@ pub(crate) async fn derived_key(
 
 /// SHA-256 of the request's content, independent of its JSON formatting.
 fn digest(body: &impl Serialize) -> String {
-    let said = serde_json::to_vec(body).expect("texts are always JSON");
-    hex(&Sha256::digest(&said))
+    let json = serde_json::to_vec(body).expect("texts are always JSON");
+    hex(&Sha256::digest(&json))
 }
 
 /// A conversation

@@ -1,4 +1,4 @@
-//! Where to get help, for anybody who asks and whatever they have said.
+//! Tells anybody who asks where to get help, whatever they have said.
 
 use crate::auth::Person;
 use crate::extract::{Path, Query};
@@ -51,7 +51,7 @@ pub(crate) async fn crisis_help(
     let world = app.world(&name)?;
     let phrases = &world.crisis_phrases;
 
-    // Neither an expired sign-in nor an outage of the store keeps anybody from help.
+    // Help is returned even if the sign-in has expired or the store is down.
     let of_talk = match person.ok().zip(query.talk) {
         Some((person, talk)) => language_in(&app, phrases, &person, ConversationId(talk)).await,
         None => None,
@@ -76,7 +76,7 @@ pub(crate) async fn crisis_help(
     }))
 }
 
-/// The tag of the language in which a person has lately written in a talk, if their lines show one.
+/// The tag of the language in which a person has recently written in a talk, if it can be detected.
 async fn language_in(
     app: &AppState,
     phrases: &CrisisHelp,

@@ -80,12 +80,14 @@ pub(crate) async fn events(
         .get(LAST_EVENT_ID)
         .map(|value| value.to_str().unwrap_or("?"));
     let after = last.or(query.after.as_deref()).map(cursor).transpose()?;
+
     let world = query.world.as_deref();
     let world = world.map(|name| app.enter(&viewer, name)).transpose()?;
     let conversation = query.conversation.map(ConversationId);
     if let Some(id) = conversation {
         app.conversation(&viewer, id).await?;
     }
+
     let filter = EventFilter {
         world: world.map(|world| world.name.clone()),
         conversation,
@@ -93,6 +95,7 @@ pub(crate) async fn events(
     };
     let signed_in = viewer.person().map(|person| app.auth.watch(person));
     let reader = app.live.join(filter, after).await?;
+
     let shutdown = app.shutdown.clone();
     let over = async move {
         let signed_out = OptionFuture::from(signed_in.as_ref().map(SignInWatch::ended));

@@ -15,7 +15,7 @@ use serde::Deserialize;
 use utoipa::IntoParams;
 use uuid::Uuid;
 
-/// Longest name of a participant, in bytes.
+/// The maximum length of a participant's name, in bytes.
 const NAME_BYTES_MAX: usize = 200;
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -105,11 +105,13 @@ async fn list(
         parent: query.parent.map(ConversationId),
         participant: participant.transpose()?,
     };
+
     let after = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
     if filter.among.as_ref().is_some_and(Vec::is_empty) {
         return Ok(Json(List::whole(Vec::new())));
     }
+
     let page = app.store.conversations(&filter, after, limit).await?;
     Ok(Json(List::of(page)))
 }

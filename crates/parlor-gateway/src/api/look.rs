@@ -1,4 +1,5 @@
-//! Brings a world to life when somebody looks: starts a conversation, or returns the last good one to replay.
+//! Gives a visitor something to watch: starts a conversation, or returns the last good one to
+//! replay.
 
 use crate::access::Viewer;
 use crate::extract::Path;
@@ -18,11 +19,11 @@ use utoipa::ToSchema;
 use uuid::Uuid;
 
 /// How many of the latest conversations are considered.
-const LATEST: u32 = 20;
+const LATEST_MAX: u32 = 20;
 /// For a replay, a conversation with at least this many lines is preferred to a shorter one.
 const GOOD_LINES: u32 = 4;
 /// The minimum time between two starts, however quickly conversations end.
-const GAP: TimeDelta = TimeDelta::seconds(5);
+const START_GAP_MIN: TimeDelta = TimeDelta::seconds(5);
 /// A conversation that has been silent this long counts as stuck, and no longer as something to watch.
 const STUCK_AFTER: TimeDelta = TimeDelta::seconds(90);
 
@@ -57,16 +58,18 @@ pub(crate) async fn look(
     if world.has_chat() || !app.listened(&viewer, None)?.contains(&world.name) {
         return Ok(Json(Sight::default()));
     }
+
     let is_paused = app.store.is_paused(&world.name).await?;
     let may_begin = !is_paused && world.trigger.when_watched != WhenWatched::Replay;
     if !world.travels() {
-        return at_conversations(&app, &world, may_begin, is_paused)
+        return start_or_replay(&app, &world, may_begin, is_paused)
             .await
             .map(Json);
     }
+
     // A run never ends, and the model can't be switched off for a single run.
-    let is_free = own_life(&app, &world) != Some(OwnLifeMode::AsStarted);
-    if may_begin && is_free && app.store.run(&world.name).await?.is_none() {
+    let costs_nothing = own_life(&app, &world) != Some(OwnLifeMode::AsStarted);
+    if may_begin && costs_nothing && app.store.run(&world.name).await?.is_none() {
         let key = key_after(&app, &world, None).await?;
         app.director.begin_run(&world.name, key).await?;
     }
@@ -77,7 +80,7 @@ fn own_life(app: &AppState, world: &World) -> Option<OwnLifeMode> {
     Some(app.models.own_life(world, Duration::ZERO)?.mode)
 }
 
-async fn at_conversations(
+async fn start_or_replay(
     app: &AppState,
     world: &World,
     may_begin: bool,
@@ -90,8 +93,10 @@ async fn at_conversations(
         kind: Some(ConversationKind::Duet),
         ..ConversationFilter::default()
     };
-    // Read this first: a caller that misses a new conversation here derives that same conversation's key.
-    let latest = store.conversations(&duets, None, LATEST).await?.items;
+    // Read this first. If another process starts a conversation after this read, both derive the
+    // same key, so only one conversation starts.
+    let latest = store.conversations(&duets, None, LATEST_MAX).await?.items;
+
     let active = ConversationFilter {
         kind: None,
         status: Some(ConversationStatus::Active),
@@ -100,15 +105,17 @@ async fn at_conversations(
     let active = store.conversations(&active, None, 1).await?.items.pop();
     if let Some(active) = active.filter(|_| !is_paused) {
         let mut said = store.world_messages(&world.name, None, 1).await?;
-        let stirred_at = said.items.pop().map_or(active.created_at, |line| {
+        let last_active_at = said.items.pop().map_or(active.created_at, |line| {
             line.created_at.max(active.created_at)
         });
-        if now - stirred_at < STUCK_AFTER {
+        if now - last_active_at < STUCK_AFTER {
             return Ok(Sight::default());
         }
     }
+
     let last = latest.first();
-    let is_due = last.is_none_or(|last| now - last.created_at >= GAP && !last.is_active());
+    let is_due =
+        last.is_none_or(|last| now - last.created_at >= START_GAP_MIN && !last.is_active());
     // Bots start conversations by themselves, and without an exchange limit this one would never end.
     let would_end = world.mechanics.contains_key("exchange_limit") && !world.has_bots();
     if may_begin && is_due && would_end {
@@ -129,6 +136,7 @@ async fn at_conversations(
             Err(error) => return Err(error.into()),
         }
     }
+
     let with_lines = |lines| {
         latest
             .iter()

@@ -87,7 +87,8 @@ pub(crate) async fn conversation_messages(
     let limit = limit(query.limit)?;
     let conversation = app.conversation(&viewer, id).await?;
     let page = app.store.messages(id, after, limit).await?;
-    // An archive of the first form took the lines and left their conversation.
+
+    // Archives in the first format removed the lines, but left their conversation in the store.
     let had_lines = conversation.lines() > 0
         && !conversation.is_active()
         && conversation.kind != model::ConversationKind::Feed;
@@ -101,10 +102,12 @@ pub(crate) async fn conversation_messages(
             Month::of(conversation.created_at),
         ));
     }
+
     Ok(Json(List::of(page)))
 }
 
-/// An order is all digits, an id has four hyphens and a cursor has one, so the forms are unambiguous.
+/// Parses `after`. An order is all digits, an id has four hyphens and a cursor has one, so the
+/// forms are unambiguous.
 fn after(text: Option<&str>) -> Result<MessageCursor, Problem> {
     let Some(text) = text else {
         return Ok(MessageCursor::Start);

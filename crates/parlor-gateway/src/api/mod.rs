@@ -59,7 +59,7 @@ fn invalid_query(field: &str, detail: impl Into<String>) -> Problem {
     Problem::malformed("invalid_query", detail).with("field", field)
 }
 
-/// An optional text of a request, trimmed; a blank one counts as left out.
+/// Trims an optional text of a request. A blank one counts as missing.
 fn trimmed(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }

@@ -114,6 +114,7 @@ pub(crate) async fn character_profile(
         .find_named(&world, &slug)
         .filter(|me| viewer.may_list(me) || viewer.may_meet_cast(&world));
     let me = me.ok_or_else(|| unknown_character(&world, &slug))?;
+
     let mut lines = Vec::new();
     let mut moves = Vec::new();
     if app.listened(&viewer, None)?.contains(&world.name) {
@@ -122,6 +123,7 @@ pub(crate) async fn character_profile(
         lines.retain(|line| world.may_remember(me, line));
         moves = latest_moves(&app, &world, me).await?;
     }
+
     let mut living = app.living().await?.into_iter();
     let present = living.any(|role| role.acts_for(&world.name, &me.slug));
     let character = Character::seen_by(&viewer, &world, me, present);
@@ -129,6 +131,7 @@ pub(crate) async fn character_profile(
     let home = home.filter(|_| viewer.may_enter(&world));
     let destination = moves.last().map(|made| made.to.clone());
     let place = destination.or_else(|| home.map(|home| home.named()));
+
     Ok(Json(CharacterProfile {
         id: character.id,
         character,
@@ -173,6 +176,7 @@ fn likes(viewer: &Viewer, world: &World, me: &model::Character, lines: &[Message
         warmth,
         lines,
     };
+
     let bonds = mood::bonds(&me.name, lines).into_iter();
     let mut likes: Vec<_> = bonds
         .map(|bond| liking(bond.with, bond.affinity, bond.lines))
@@ -184,6 +188,7 @@ fn likes(viewer: &Viewer, world: &World, me: &model::Character, lines: &[Message
             likes.push(liking(friend.name.to_string(), FRIEND_WARMTH, 0));
         }
     }
+
     likes.truncate(LIKED_MAX);
     likes.sort_by(|one, other| other.warmth.total_cmp(&one.warmth));
     likes
@@ -212,11 +217,11 @@ fn places(moves: &[Move]) -> Vec<VisitedPlace> {
 
 fn best_lines(me: &model::Character, mut lines: Vec<Message>) -> Vec<BestLine> {
     lines.retain(|line| line.from == me.name && line.kind != MessageKind::Scene && !line.fallback);
-    let merit = |line: &Message| {
+    let score = |line: &Message| {
         let chars = f64::from(u32::try_from(line.text.chars().count()).unwrap_or(u32::MAX));
         line.sentiment.abs() - (chars - QUOTE_CHARS).abs() / (2.0 * QUOTE_CHARS)
     };
-    lines.sort_by(|one, other| merit(other).total_cmp(&merit(one)));
+    lines.sort_by(|one, other| score(other).total_cmp(&score(one)));
     let mut best: Vec<BestLine> = Vec::new();
     for line in lines {
         if best.len() < BEST_LINES_MAX && best.iter().all(|known| known.content != line.text) {

@@ -1,6 +1,7 @@
-//! Every route of the OpenAPI document, by feature. Method and path stand above each handler; the handlers in one
-//! `routes!` share a path. Chats and rooms share handlers, which `served_by` mounts under the documentation of each
-//! path. There is one table for each role that can serve routes on its own.
+//! Lists every route of the OpenAPI document, by feature. The method and path are declared above
+//! each handler, and the handlers in one `routes!` share a path. Chats and rooms share handlers,
+//! which `served_by` mounts under the documentation of each path. There is one table for each role
+//! that can serve routes on its own.
 
 use super::accounts::me::{self, sign_ins};
 use super::accounts::{backend, guests, sign_in};
@@ -28,7 +29,7 @@ use axum::routing::{delete, get, patch, post};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// What only a gateway serves.
+/// The routes that only a gateway serves.
 pub(crate) fn gateway() -> OpenApiRouter<AppState> {
     OpenApiRouter::with_openapi(openapi::frame())
         // Worlds and their characters
@@ -161,7 +162,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(faults::begin_fault, faults::end_fault))
 }
 
-/// What a gateway serves that may wait for a slow model.
+/// The gateway's routes that may wait for a slow model.
 pub(crate) fn model_trials() -> OpenApiRouter<AppState> {
     OpenApiRouter::new()
         .routes(routes!(
@@ -253,7 +254,7 @@ pub(crate) fn auth_guests() -> OpenApiRouter<AuthService> {
     OpenApiRouter::new().routes(routes!(guests::come_as_guest))
 }
 
-/// What every role serves.
+/// The routes that every role serves.
 pub(crate) fn vitals() -> OpenApiRouter<Vitals> {
     OpenApiRouter::new()
         .routes(routes!(health::health))
@@ -266,10 +267,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_path_is_among_those_that_can_be_handed_on() {
+    fn the_characters_role_serves_only_paths_that_a_gateway_forwards() {
         let document = chat_characters().into_openapi();
         let paths: Vec<_> = document.paths.paths.keys().map(String::as_str).collect();
-        let handed_on = [
+        let forwarded = [
             "/api/characters",
             "/api/characters/id/{id}",
             "/api/characters/id/{id}/card",
@@ -278,6 +279,6 @@ mod tests {
             "/characters",
             "/characters/id/{id}",
         ];
-        assert_eq!(paths, handed_on);
+        assert_eq!(paths, forwarded);
     }
 }

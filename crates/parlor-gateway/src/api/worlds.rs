@@ -14,7 +14,7 @@ use serde::Deserialize;
 use std::time::Duration;
 use utoipa::ToSchema;
 
-/// Longest pace that can be set while a world runs.
+/// The longest pace that can be set while a world runs.
 const PACE_MAX: Duration = Duration::from_secs(60);
 
 /// The worlds of this server

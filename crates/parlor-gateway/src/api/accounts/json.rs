@@ -77,7 +77,7 @@ impl Account {
         store: &dyn Store,
         account: account::Account,
     ) -> PortResult<Self> {
-        let said = match account.username.is_guest() {
+        let guest_lines = match account.username.is_guest() {
             true => store.guest_lines(account.id).await?,
             false => None,
         };
@@ -86,10 +86,10 @@ impl Account {
             zone,
             ..Self::of(account)
         };
-        if let Some(said) = said {
+        if let Some(guest_lines) = guest_lines {
             shown.name = shown.chosen_name.as_deref().unwrap_or("Guest").to_owned();
             shown.guest = Some(Guest {
-                lines_left: GUEST_LINES_MAX.saturating_sub(said),
+                lines_left: GUEST_LINES_MAX.saturating_sub(guest_lines),
             });
         }
         Ok(shown)

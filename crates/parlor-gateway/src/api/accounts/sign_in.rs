@@ -67,6 +67,7 @@ pub(crate) async fn register(
     } else {
         body.name
     };
+
     let request = SignUpRequest {
         username: body.username,
         name,
@@ -76,6 +77,7 @@ pub(crate) async fn register(
         is_here: here.0,
         guest,
     };
+
     let account = service.register(request).await?;
     tracing::info!(account = %account.id, "somebody signed up");
     Ok((StatusCode::CREATED, Json(Account::of(account))).into_response())
@@ -331,15 +333,18 @@ pub(crate) async fn sign_in(
     };
     let signed_in = service.sign_in(credentials, GrantKind::Cookie, &headers);
     let (mut account, token) = signed_in.await?;
+
     if let Some(guest) = service.guest_on_page(&headers).await? {
         service.hand_over(guest.id, &account).await?;
-        // As it is stored now: a guest's refusal comes along.
+        // Show the account as it is now stored: if the guest refused gossip, so does the account.
         account.gossip &= guest.gossip;
     }
+
     if let PresentedCredential::Cookie(old) = PresentedCredential::in_headers(&headers) {
         // The browser is about to replace this cookie, so end its sign-in.
         service.end(&old).await?;
     }
+
     signed_in_now(&service, account, &token, &headers).await
 }
 
@@ -464,6 +469,6 @@ fn set_cookie(response: &mut Response, value: &str, seconds: i64, headers: &Head
 pub(crate) async fn keys(State(service): State<AuthService>) -> Result<Response, Problem> {
     service.publish().await?;
     let keys = service.auth.store.public_keys().await?;
-    let fresh = [(header::CACHE_CONTROL, "public, max-age=60")];
-    Ok((fresh, Json(key_set(&keys))).into_response())
+    let cache_control = [(header::CACHE_CONTROL, "public, max-age=60")];
+    Ok((cache_control, Json(key_set(&keys))).into_response())
 }

@@ -163,6 +163,7 @@ impl WorldBonds {
         let mut read = 0;
         let is_early = |at| request.since.is_some_and(|since| at < since);
         let is_late = |at| request.until.is_some_and(|until| at >= until);
+
         let mut complete = request.lines_max == 0;
         while !complete && read < request.lines_max {
             let page = store.world_messages(world, after, READ_AT_ONCE).await?;
@@ -174,6 +175,7 @@ impl WorldBonds {
             (after, read) = (page.next, read + page.items.len());
             complete = after.is_none() || page.items.iter().all(|line| is_early(line.created_at));
         }
+
         let (characters, edges) = graph.finish(request.every.map(Into::into));
         let node = |(name, lines): (Name, u32)| BondNode {
             name: name.into(),
@@ -233,6 +235,7 @@ pub(crate) async fn world_bonds(
     } else {
         LINES_MAX
     };
+
     let world = app.world(&world)?;
     let time = |field: &'static str, text: Option<String>| {
         let time = text.as_deref().map(BondsRequest::time).transpose();
@@ -244,10 +247,12 @@ pub(crate) async fn world_bonds(
         until: time("until", query.until)?,
         lines_max,
     };
+
     let bonds = WorldBonds::read(&*app.store, &world.name, request).await?;
     if query.format != Some(BondsForm::Graphml) {
         return Ok(Json(bonds).into_response());
     }
+
     let file = format!("attachment; filename=\"{}-bonds.graphml\"", world.name);
     let headers = [
         (header::CONTENT_TYPE, "application/graphml+xml"),

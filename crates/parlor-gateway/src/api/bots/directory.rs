@@ -52,6 +52,7 @@ pub(crate) async fn directory(
     let limit = limit(query.limit)?;
     let slug = &world.name;
     let after = query.cursor.as_deref().map(after).transpose()?;
+
     let expired_before = app.bots.expired_before(app.clock.now());
     let store = &app.store;
     let mut bots = match query.name.as_deref() {
@@ -64,11 +65,16 @@ pub(crate) async fn directory(
                 .await?
         }
     };
+
     let count = store.bots_count(slug, expired_before).await?;
     let busy = store.busy(slug).await?;
-    let more = bots.len() > limit as usize;
+
+    let has_more = bots.len() > limit as usize;
     bots.truncate(limit as usize);
-    let next_cursor = bots.last().filter(|_| more).map(|bot| bot.name.to_string());
+    let next_cursor = bots
+        .last()
+        .filter(|_| has_more)
+        .map(|bot| bot.name.to_string());
     let items = bots.into_iter().map(|bot| {
         let talks = busy.get(bot.name.as_str()).copied().unwrap_or(0);
         Bot::of(&world, bot, talks)
@@ -95,6 +101,7 @@ async fn with_prefix(
     let Ok(first) = Slug::new(prefix.trim_end_matches('-')) else {
         return Ok(Vec::new());
     };
+
     let mut bots = Vec::new();
     if after.as_ref().is_none_or(|after| *after < first) {
         bots.extend(store.bot(world, &first, expired_before).await?);

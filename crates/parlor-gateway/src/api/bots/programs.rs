@@ -26,7 +26,7 @@ use serde_json::{Value, json};
 use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
-/// Largest frame, in bytes.
+/// The maximum size of a frame, in bytes.
 const FRAME_BYTES_MAX: usize = 128 << 10;
 
 /// A program's request on behalf of its bot. The fields depend on `type`: `register` (`name`), `list` and `inboxes`
@@ -143,14 +143,16 @@ pub(crate) async fn connect(
     let key = key.unwrap_or_default();
     let holder = app.bots.holder(&key).await?;
     let upgrade = upgrade.map_err(|_| Problem::websocket_required())?;
+
     let world = app.worlds.get(&holder.world);
-    let of_world = world.map_or_else(|| holder.world.to_string(), |world| world.bus_name());
+    let bus_name = world.map_or_else(|| holder.world.to_string(), |world| world.bus_name());
     let inbox = SubscribeOptions {
-        group: format!("{of_world}-bot-{}", holder.name),
+        group: format!("{bus_name}-bot-{}", holder.name),
         inboxes: vec![holder.inbox.clone()],
         prefetch: PREFETCH,
     };
     let subscription = app.bus.subscribe(inbox).await?;
+
     let upgrade = upgrade
         .max_message_size(FRAME_BYTES_MAX)
         .max_frame_size(FRAME_BYTES_MAX);

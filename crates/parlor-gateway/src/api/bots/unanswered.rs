@@ -56,7 +56,8 @@ struct HeldLine {
     since: Instant,
 }
 
-/// Oldest first. Each method returns the deliveries to acknowledge now.
+/// The lines that a bot has not answered yet, oldest first. Each method returns the deliveries to
+/// acknowledge now.
 #[derive(Default)]
 pub(super) struct UnansweredLines(VecDeque<HeldLine>);
 
@@ -81,11 +82,11 @@ impl UnansweredLines {
         conversation: Uuid,
         message: Option<Uuid>,
     ) -> Option<Delivery> {
-        let is_it = |held: &HeldLine| {
+        let is_answered = |held: &HeldLine| {
             held.turn.conversation.0 == conversation && held.turn.message == message
         };
-        let place = self.0.iter().position(is_it)?;
-        self.0.remove(place).map(|held| held.delivery)
+        let position = self.0.iter().position(is_answered)?;
+        self.0.remove(position).map(|held| held.delivery)
     }
 
     /// Releases lines that were answered another way (over HTTP), no longer need an answer, or are too old.

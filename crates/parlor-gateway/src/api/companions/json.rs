@@ -251,6 +251,7 @@ impl Moods {
         let rule = rules.friendship.as_ref();
         let bonds = rule.map_or_else(Vec::new, |rule| CreatureBond::all(&household, rule));
         let companions = household.companions;
+
         let count = |mood: ModelMood| {
             let all = companions.iter().filter(|companion| companion.mood == mood);
             u32::try_from(all.count()).unwrap_or(u32::MAX)
@@ -263,6 +264,7 @@ impl Moods {
             });
             Creature::of(companion, trend.collect())
         };
+
         Self {
             coins,
             happy: count(ModelMood::Happy),

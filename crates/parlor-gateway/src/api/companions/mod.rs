@@ -254,9 +254,11 @@ pub(crate) async fn runaways(
 ) -> Result<Json<List<Runaway>>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let store = &app.store;
-    let gone = store.runaways(world.name(), person.account).await?;
+    let runaways_of_person = store.runaways(world.name(), person.account).await?;
     let rule = world.rules.runaway.unwrap_or_default();
-    let shown = gone.into_iter().map(|record| Runaway::of(record, &rule));
+    let shown = runaways_of_person
+        .into_iter()
+        .map(|record| Runaway::of(record, &rule));
     Ok(Json(shown.collect()))
 }
 
@@ -289,11 +291,15 @@ pub(crate) async fn recover(
     headers: HeaderMap,
 ) -> Result<Json<Recovered>, Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
-    let given = idempotency_key(&headers)?.map(str::to_owned);
-    let key = given.unwrap_or_else(|| (app.ids)().to_string());
+    let sent_key = idempotency_key(&headers)?.map(str::to_owned);
+    let key = sent_key.unwrap_or_else(|| (app.ids)().to_string());
+
     let store = &app.store;
-    let gone = store.runaways(world.name(), person.account).await?;
-    let record = gone.into_iter().find(|record| record.id == id);
+    let runaways_of_person = store.runaways(world.name(), person.account).await?;
+    let record = runaways_of_person
+        .into_iter()
+        .find(|record| record.id == id);
+
     // A repeated request may name a companion who has since come back.
     let attempt = attempt(&app, &world, &person, id, record.as_ref(), key);
     match store.attempt(&attempt).await? {
@@ -330,6 +336,7 @@ fn attempt(
     let mut roll = Dice::new(chance, Uuid::from_u64_pair(event, chance)).roll("recover");
     let name = record.map_or("Nobody", |record| record.name.as_str());
     let call = rule.call(name, difficulty, &mut roll);
+
     Attempt {
         owner: person.account,
         world: world.name().clone(),
@@ -474,12 +481,14 @@ pub(crate) async fn generate(
         let detail = "'percent' must be 0 to 100, and 'users' at least 1";
         return Err(Problem::refused("invalid_share", detail));
     }
+
     let run = NewCompanionRun {
         percent,
         accounts_max: body.users,
         unless_running: true,
         ..world.new_run(&app, app.clock.now())
     };
+
     let run = app.store.begin_run(&run).await?;
     let begun = Generated {
         run: run.id,

@@ -97,12 +97,14 @@ pub(crate) async fn choose_first(
 ) -> Result<(StatusCode, Json<Moods>), Problem> {
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     person.require_account()?;
+
     let name = trimmed(body.name.as_deref());
     if name.is_some_and(|name| !is_person_name(name) || name.chars().count() > NAME_CHARS_MAX) {
         let detail =
             format!("a name must be one line of at most {NAME_CHARS_MAX} visible characters");
         return Err(Problem::refused("invalid_name", detail).with("field", "name"));
     }
+
     let mut candidates = newcomers::candidates(&world.definition);
     let Some(chosen) = candidates.find(|one| one.slug.as_str() == body.character) else {
         let cast = newcomers::candidates(&world.definition).map(|one| one.slug.as_str());
@@ -111,6 +113,7 @@ pub(crate) async fn choose_first(
         let detail = format!("there is no such companion to choose; there are: {names}");
         return Err(Problem::not_found("unknown_character", detail).with("cast", cast));
     };
+
     let store = &app.store;
     let now = app.clock.now();
     let has_companions = || {
@@ -121,13 +124,15 @@ pub(crate) async fn choose_first(
     if household.is_some_and(|household| household.companions.len() >= TALKERS_MIN) {
         return Err(has_companions());
     }
-    let purse = world.rules.newcomers().coins;
-    if purse > 0 {
+
+    let welcome_coins = world.rules.newcomers().coins;
+    if welcome_coins > 0 {
         // Paid once per account, however often they choose.
         let key = format!("welcome {}", world.name());
-        let coins = i64::from(purse);
+        let coins = i64::from(welcome_coins);
         store.pay(person.account, coins, &key, now).await?;
     }
+
     let dice = Dice::new((app.ids)().as_u64_pair().0, person.account.0);
     let mut newcomers = newcomers::around(chosen, &world.definition, &world.rules, dice);
     if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
@@ -137,11 +142,14 @@ pub(crate) async fn choose_first(
             namesake.push_str(" II");
         }
     }
+
     store
         .welcome_companions(world.name(), person.account, &newcomers, now)
         .await?
         .ok_or_else(has_companions)?;
-    // Read first: the answer shows them as they moved in, whenever their talk is written.
+
+    // Read the moods first, so that the response shows the companions as they moved in, however
+    // soon their first talk is written.
     let moods = moods_of(&app, &world, person.account).await;
     begin_first_talk(&app, &world, person.account).await;
     Ok((StatusCode::CREATED, Json(moods?)))
@@ -192,12 +200,14 @@ pub(crate) async fn choose_team(
         let detail = format!("there are no teams in world '{}'", world.name());
         return Err(Problem::refused("no_team", detail));
     }
+
     let places = usize::from(world.rules.team_places());
-    let each: BTreeSet<Uuid> = team.members.iter().copied().collect();
-    if team.members.len() > places || each.len() < team.members.len() {
+    let distinct: BTreeSet<Uuid> = team.members.iter().copied().collect();
+    if team.members.len() > places || distinct.len() < team.members.len() {
         let detail = format!("a team can have up to {places} members, all different");
         return Err(Problem::refused("invalid_team", detail).with("places", places));
     }
+
     let store = &app.store;
     let chosen = store
         .choose_team(world.name(), person.account, &team.members)

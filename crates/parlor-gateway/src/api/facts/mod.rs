@@ -1,4 +1,4 @@
-//! A program tells a world, or one talk, that something has happened.
+//! Lets a program post facts to a world or to one talk, and list and withdraw them.
 
 pub(crate) mod case;
 mod json;
@@ -48,7 +48,9 @@ pub(crate) async fn post_fact(
     JsonBody(body): JsonBody<NewFact>,
 ) -> Result<(StatusCode, Json<FactShape>), Problem> {
     let world = app.enter(&viewer, &world)?;
-    // All is checked before the key is stored, so that a caller can fix a request and reuse its key.
+
+    // Validate everything before storing the key, so that a caller can fix a request and reuse its
+    // key.
     let text = Talks::fact_text(&body.text)?;
     let known_by = app
         .talks
@@ -81,6 +83,7 @@ pub(crate) async fn post_fact(
         }
         None => app.talks.post_fact(&world, &fact).await?,
     }
+
     Ok((
         StatusCode::CREATED,
         Json(FactShape::of(fact, &viewer, &world)),

@@ -96,6 +96,7 @@ pub(crate) async fn begin_fault(
     }
     .checked();
     let fault = fault.map_err(|wrong| Problem::refused("invalid_fault", wrong.to_string()))?;
+
     switches.switch_off(Some(kind));
     switches.plan(fault);
     tracing::warn!(
@@ -103,6 +104,7 @@ pub(crate) async fn begin_fault(
         seconds = fault.lasts.as_secs(),
         "a fault was switched on"
     );
+
     Ok(faults(&app))
 }
 
@@ -174,6 +176,7 @@ fn state(kind: FaultKind, periods: &[FaultPeriod], now: DateTime<Utc>) -> FaultS
     let current = next.filter(|period| period.from <= now);
     let coming = next.filter(|period| period.from > now);
     let seconds_until = |time: DateTime<Utc>| ((time - now).num_milliseconds() + 999) / 1000;
+
     FaultState {
         kind: kind.name().to_owned(),
         about: kind.about().to_owned(),

@@ -36,13 +36,14 @@ async fn of_conversations(app: &AppState, entered: &[Slug]) -> Result<Vec<InboxA
             status: Some(ConversationStatus::Active),
             ..ConversationFilter::default()
         };
+
         let open = app.store.conversations(&filter, None, CONVERSATIONS_MAX);
         let open = open.await?.items;
         let names = open
             .iter()
             .filter(|one| one.kind != ConversationKind::Feed)
             .map(|one| world.inbox_between(&one.participants));
-        // Sorted, so that pages follow on from each other.
+        // Sort the names, so that the order is the same for every page.
         let names: BTreeSet<_> = names.collect();
         inboxes.extend(names.into_iter().map(|name| InboxAddress {
             name,
@@ -83,6 +84,7 @@ pub(crate) async fn inboxes(
     let entered = app.enter_or_all(&viewer, query.world.as_deref())?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
     let limit = limit(query.limit)?;
+
     let wanted = |inbox: &InboxAddress| {
         let name = query.name.as_deref().unwrap_or_default();
         inbox.name.contains(name) && inbox.is_for(&viewer, &entered)
@@ -92,10 +94,12 @@ pub(crate) async fn inboxes(
     if !temporary.is_empty() {
         all = all.iter().cloned().chain(temporary).collect();
     }
-    let page = part(&all, wanted, from, limit);
+    let page = page_of(&all, wanted, from, limit);
+
     let names: Vec<_> = page.items.iter().map(|inbox| inbox.name.clone()).collect();
     let statuses = app.bus.inboxes(&names).await?;
     let traffic = traffic(&app).await?;
+
     let items = page.items.iter().zip(statuses);
     let idle = InboxTraffic::default();
     let items = items.map(|(inbox, status)| {
@@ -112,6 +116,7 @@ pub(crate) async fn inboxes(
             delivered_per_second: traffic.delivered,
         }
     });
+
     Ok(Json(List {
         items: items.collect(),
         next_cursor: page.next.map(|cursor| cursor.to_string()),
@@ -119,7 +124,7 @@ pub(crate) async fn inboxes(
 }
 
 /// A page of the matching inboxes. The cursor is visible to the caller, so it counts only those.
-fn part(
+fn page_of(
     all: &[InboxAddress],
     wanted: impl Fn(&InboxAddress) -> bool,
     from: Option<Cursor>,
@@ -172,7 +177,7 @@ mod tests {
         let mut seen = 0;
         let mut from = None;
         loop {
-            let page = part(&all, |inbox| inbox.world == large, from, 200);
+            let page = page_of(&all, |inbox| inbox.world == large, from, 200);
             assert!(page.items.iter().all(|inbox| inbox.world == large));
             seen += page.items.len();
             from = page.next;
@@ -182,7 +187,7 @@ mod tests {
         }
         assert_eq!(seen, 100_000);
         assert_eq!(
-            part(&all, |inbox| inbox.world == slug("small"), None, 3).next,
+            page_of(&all, |inbox| inbox.world == slug("small"), None, 3).next,
             None
         );
     }

@@ -49,11 +49,13 @@ pub(crate) async fn message(
     let within = query.conversation.map(ConversationId);
     let found = app.store.inspect(id, within).await?;
     let inspected = found.ok_or_else(unknown)?;
+
     let conversation = inspected.message.conversation_id;
     let conversation = match app.conversation(&viewer, conversation).await {
         Err(problem) if problem.code() == "unknown_conversation" => return Err(unknown()),
         other => other?,
     };
+
     let world = app.world(conversation.world.as_str())?;
     let trace = trace_id(&app, &inspected.message).await?;
     let deliveries = deliveries(&world, &conversation, &inspected, trace);
@@ -103,6 +105,7 @@ fn deliveries(
     if message.kind != MessageKind::Line {
         return Vec::new();
     }
+
     let delivery = |to: &Arc<Character>, envelope: &Envelope| BusDelivery {
         recipient: to.slug.to_string(),
         inbox: world.inbox_in(conversation, to),
@@ -110,11 +113,13 @@ fn deliveries(
         routing_key: world.key_in(conversation, to),
         envelope: BusEnvelope::of(envelope, message),
     };
+
     let spoken_to = message.to.iter().filter_map(|name| world.named(name));
     let said = spoken_to.map(|to| {
         let envelope = Envelope::said(&world.name, message, &to.slug, trace);
         delivery(to, &envelope)
     });
+
     let others = inspected.audience.iter();
     let others = others.filter(|name| **name != message.from && !message.to.contains(name));
     let overheard = others.filter_map(|name| world.named(name)).map(|to| {

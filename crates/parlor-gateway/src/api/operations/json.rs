@@ -154,23 +154,24 @@ pub(crate) struct DeadLetter {
 }
 
 /// Event types that never contain people's private data.
-const COMMON: [&str; 4] = [TYPE_OPENING, TYPE_SAID, TYPE_OVERHEARD, TYPE_ARRIVAL];
+const PUBLIC_TYPES: [&str; 4] = [TYPE_OPENING, TYPE_SAID, TYPE_OVERHEARD, TYPE_ARRIVAL];
 
 impl DeadLetter {
     /// Converts a world's dead letter for display. What people say to characters, and to which ones, is private, so
     /// both are removed.
     pub(crate) fn of(mut letter: bus::DeadLetter, world: &World) -> Self {
         let headers = &letter.headers;
-        let is_common = headers
+        let is_public = headers
             .iter()
-            .any(|(_, value)| COMMON.contains(&value.as_str()));
-        if world.has_chat() && !is_common {
+            .any(|(_, value)| PUBLIC_TYPES.contains(&value.as_str()));
+        if world.has_chat() && !is_public {
             letter.body.clear();
             // Keep only the event type.
             letter
                 .headers
                 .retain(|(_, value)| value.starts_with("parlor."));
         }
+
         let header = |(name, value)| Header { name, value };
         Self {
             id: letter.id,
@@ -299,6 +300,7 @@ impl Hop {
             decided,
             spoke,
         } = inspected.latency?;
+
         let spoken_at = inspected.message.created_at;
         let before = |at: DateTime<Utc>, micros: u64| {
             let leg = TimeDelta::microseconds(i64::try_from(micros).unwrap_or(i64::MAX));
@@ -307,6 +309,7 @@ impl Hop {
         let decided_at = before(spoken_at, spoke);
         let loaded_at = before(decided_at, decided);
         let received_at = before(loaded_at, loaded);
+
         // Clock skew between two machines can exceed the transit time.
         let committed_at = inspected
             .next
@@ -315,6 +318,7 @@ impl Hop {
         let committed = committed_at
             .and_then(|at| (at - spoken_at).num_microseconds())
             .map(i64::unsigned_abs);
+
         Some(Self {
             sent_at: before(received_at, waited),
             received_at,

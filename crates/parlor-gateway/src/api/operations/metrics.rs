@@ -28,7 +28,7 @@ fn prefers_open_metrics(headers: &HeaderMap) -> bool {
     let accepted = headers.get_all(header::ACCEPT);
     let accepted = accepted.iter().filter_map(|value| value.to_str().ok());
     let ranges = accepted.flat_map(|value| value.split(','));
-    let ranges: Vec<_> = ranges.map(weighed).collect();
+    let ranges: Vec<_> = ranges.map(parse_media_range).collect();
     let weight = |name: &str| {
         let named = ranges.iter().filter(|(range, _)| range == name);
         named.map(|(_, weight)| *weight).fold(0.0, f32::max)
@@ -38,7 +38,7 @@ fn prefers_open_metrics(headers: &HeaderMap) -> bool {
 }
 
 /// A media range and its weight (RFC 9110, 12.4.2 and 12.5.1).
-fn weighed(range: &str) -> (String, f32) {
+fn parse_media_range(range: &str) -> (String, f32) {
     let mut parts = range.split(';').map(str::trim);
     let name = parts.next().unwrap_or_default().to_ascii_lowercase();
     let weight = parts.find_map(|part| part.strip_prefix("q=").or(part.strip_prefix("Q=")));

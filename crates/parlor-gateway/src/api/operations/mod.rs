@@ -1,4 +1,4 @@
-//! What operators look at and control.
+//! The routes with which operators monitor and control a server.
 
 pub(crate) mod dead_letters;
 pub(crate) mod faults;

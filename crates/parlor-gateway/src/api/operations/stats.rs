@@ -52,6 +52,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
     let store = &app.store;
     let tally = store.tally(worlds).await?;
     let outbox_depth = store.outbox_depth(worlds).await?;
+
     let mut closed = u64::from(tally.conversations.saturating_sub(tally.active));
     for world in worlds {
         let months = store
@@ -59,6 +60,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
             .await?;
         closed += months.iter().map(|month| month.removed).sum::<u64>();
     }
+
     let mut rates = [0.0; 3];
     for report in app.living().await? {
         let stored = report.stored.iter();
@@ -68,6 +70,7 @@ async fn measure(app: &AppState, worlds: &[Slug]) -> Result<Stats, Problem> {
             }
         }
     }
+
     Ok(Stats {
         messages_per_second: rates[0],
         messages_per_second_over_10s: rates[1],

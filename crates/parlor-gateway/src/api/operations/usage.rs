@@ -51,6 +51,7 @@ pub(crate) async fn model_usage(
         }
     };
     let only = only.map(find).transpose()?;
+
     let served = app.worlds.all();
     let worlds: Vec<_> = served
         .iter()
@@ -62,9 +63,11 @@ pub(crate) async fn model_usage(
         today: app.clock.now().date_naive(),
     };
     let mut report = usage::report(&*app.store, &worlds, wanted).await?;
+
     let entered = app.entered(&viewer);
     let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);
-    // This tells of people, and not of models.
+    // The counts of crisis help are about people, so even operators see them only for worlds that
+    // they may enter.
     report.crisis_help.retain(|day| is_entered(&day.world));
     if !sees_all {
         keep_only(&mut report, is_entered);
@@ -72,7 +75,8 @@ pub(crate) async fn model_usage(
     Ok(Json(report))
 }
 
-/// Takes out what is for operators, and says so. The store may also hold worlds that this server does not serve.
+/// Removes what only operators may see, and records whether any world was hidden. The store may
+/// also hold worlds that this server does not serve.
 fn keep_only(report: &mut UsageReport, is_shown: impl Fn(&str) -> bool) {
     let rows = |report: &UsageReport| report.items.len() + report.budgets.len();
     let before = rows(report);

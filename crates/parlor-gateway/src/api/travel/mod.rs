@@ -25,7 +25,7 @@ use utoipa::{IntoParams, ToSchema};
 
 /// Maximum number of characters named per place in a response.
 const NAMED_MAX: u32 = 1_000;
-/// Most characters that can be sent by hand in one message.
+/// The maximum number of characters that can be moved by hand in one request.
 const BY_HAND_MAX: usize = 20;
 
 #[derive(Debug, Deserialize, IntoParams)]
@@ -114,6 +114,7 @@ pub(crate) async fn journey(
     let character = viewer.find_named(&world, &name).cloned();
     let character = character.ok_or_else(|| unknown_character(&world, &name))?;
     let from = query.cursor.as_deref().map(cursor).transpose()?;
+
     let store = &app.store;
     let found = store.where_is(&world.name, &character.slug).await?;
     let runs = runs(query.runs.as_deref())?;
@@ -121,6 +122,7 @@ pub(crate) async fn journey(
     let page = store
         .journey(&world.name, &character.slug, runs, from, limit)
         .await?;
+
     let home = world.home_of(&character).map(|home| home.name.clone());
     let place = found.as_ref().map(|found| place_name(&world, &found.place));
     Ok(Json(Journey {
@@ -288,6 +290,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
     // If the bus is unavailable, queue depths are unknown but locations can still be reported.
     let statuses = app.bus.inboxes(&inboxes).await.unwrap_or_default();
     let living = app.living().await?;
+
     let mut places = Vec::with_capacity(world.places.len());
     for (n, place) in world.places.iter().enumerate() {
         let crowd = crowds.get(&place.slug);
@@ -308,6 +311,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
             travelling: coming.map(name).collect(),
         });
     }
+
     let world = world.name.to_string();
     Ok(States { world, places })
 }

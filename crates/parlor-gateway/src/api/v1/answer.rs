@@ -35,6 +35,7 @@ pub(super) async fn answer<F: AnswerFormat>(
 ) -> Result<Response, Problem> {
     let deadline = Instant::now() + MODEL_TIME_MAX;
     let (world, character) = models::find(state, viewer, &sent.model)?;
+
     let options = &state.app.options;
     if let Some(account) = viewer.account() {
         if let Some(chat) = state.app.chat_in_use() {
@@ -45,15 +46,17 @@ pub(super) async fn answer<F: AnswerFormat>(
             sent.person = account.and_then(|account| account.called());
         }
     }
+
     let mut help = Help::of(&world, &mut sent.talk, &sent.form);
     count_help(state, &world, &help).await;
+
     let header = AnswerHeader {
         id: (options.ids)(),
         created: options.clock.now().timestamp(),
         model: sent.model,
     };
     let filter = StopFilter::new(sent.stops.clone());
-    // The usage and the calls are known only at the end of the model's reply.
+    // The usage and the tool calls are known only at the end of the model's reply.
     let needs_end = sent.usage_in_stream || sent.form.may_call();
     let client = Arc::new(ClientParts {
         interludes: sent.talk.interludes,
@@ -62,6 +65,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         reasoning_effort: sent.reasoning_effort,
         is_false_alarm: sent.is_false_alarm,
     });
+
     let question = PendingQuestion {
         completion: options.completion.clone(),
         request: CompletionRequest {
@@ -80,12 +84,14 @@ pub(super) async fn answer<F: AnswerFormat>(
         fields: sent.fields,
         help: help.clone(),
     };
+
     let format = format(header);
     if !sent.stream {
         let answer = question.ask(None).await?;
         help.note_answer(&answer);
         return Ok(whole(&answer, &format, filter, &help));
     }
+
     let (sender, pieces) = mpsc::channel(PIECES_MAX);
     let pending = question.ask(Some(sender)).boxed();
     let stream = AnswerStream::new(pending, pieces, format, help, deadline);

@@ -1,12 +1,13 @@
-//! The id under which a client knows a call of a tool. Nothing is stored, and the id is all that every client sends
-//! back, so it also carries the reasoning or signature that the provider wants to see again.
+//! Encodes and decodes the id of a tool call. Nothing is stored, and the id is the only field that
+//! every client sends back, so it also carries the reasoning or signature that the provider needs
+//! to see again.
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use parlor_model::client::ToolCall;
 use uuid::Uuid;
 
-const BEFORE_SIGNATURE: &str = "__signed__";
+const SIGNATURE_SEPARATOR: &str = "__signed__";
 
 /// The id of `call`, which is number `index` in the answer `answer`.
 pub(super) fn write(call: &ToolCall, answer: Uuid, index: usize) -> String {
@@ -15,13 +16,13 @@ pub(super) fn write(call: &ToolCall, answer: Uuid, index: usize) -> String {
         given => given.to_owned(),
     };
     if let Some(signature) = &call.signature {
-        id.push_str(BEFORE_SIGNATURE);
+        id.push_str(SIGNATURE_SEPARATOR);
         BASE64_URL_SAFE_NO_PAD.encode_string(signature, &mut id);
     }
     id
 }
 
-/// What an id says about its call.
+/// Parses an id into the provider's id and the signature.
 pub(super) fn read(sent: &str) -> ToolCall {
     let (id, signature) = match signed(sent) {
         Some((id, signature)) => (id, Some(signature)),
@@ -35,7 +36,7 @@ pub(super) fn read(sent: &str) -> ToolCall {
 }
 
 fn signed(sent: &str) -> Option<(&str, String)> {
-    let (id, signature) = sent.split_once(BEFORE_SIGNATURE)?;
+    let (id, signature) = sent.split_once(SIGNATURE_SEPARATOR)?;
     let signature = BASE64_URL_SAFE_NO_PAD.decode(signature).ok()?;
     Some((id, String::from_utf8(signature).ok()?))
 }

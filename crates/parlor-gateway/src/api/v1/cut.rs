@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn a_beginning_that_comes_to_nothing_is_shown() {
+    fn an_incomplete_stop_sequence_is_shown() {
         let shown = cut(&["Us\u{e9}r"], &["Us", "\u{e9}", " all"]);
         assert_eq!(shown, ("Us\u{e9} all".to_owned(), false));
         let shown = cut(&["aab"], &["aa", "a", "a"]);

@@ -1,5 +1,5 @@
-//! Reads the tools and the format of a request. The two APIs differ only in that the older one wraps each thing in
-//! an object named after its type.
+//! Parses the tools and the response format of a request. The two APIs differ only in that the
+//! older one wraps each item in an object named after its type.
 
 use super::invalid;
 use crate::problem::{Problem, excerpt};
@@ -8,7 +8,7 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::HashSet;
 
-/// The names of fields that the two APIs call differently, for errors.
+/// The names of the fields that differ between the two APIs, for error messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct FormFields {
     pub(super) messages: &'static str,

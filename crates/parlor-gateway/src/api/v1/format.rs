@@ -25,7 +25,7 @@ pub(super) trait AnswerFormat: Send + 'static {
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct FinalAnswer<'a> {
-    /// All that the caller is shown.
+    /// The whole text that the caller is shown.
     pub(super) text: &'a str,
     pub(super) answer: &'a CharacterAnswer,
     /// One of the caller's stop sequences ended the text.
@@ -35,7 +35,8 @@ pub(super) struct FinalAnswer<'a> {
 }
 
 impl FinalAnswer<'_> {
-    /// What came after a stop sequence is no part of the answer, however it ended.
+    /// How the answer ended. If a stop sequence ended it, it is complete even if the model's reply
+    /// was cut later.
     pub(super) fn ending(&self) -> AnswerEnding {
         match self.answer.ending {
             AnswerEnding::Cut if self.has_stopped => AnswerEnding::Complete,
@@ -47,7 +48,7 @@ impl FinalAnswer<'_> {
         self.answer.tokens
     }
 
-    /// Adds Parlor's own fields, where they have something to say.
+    /// Adds Parlor's own fields, if they apply.
     pub(super) fn extend(&self, object: &mut Value) {
         if self.answer.fallback {
             object["fallback"] = json!(true);

@@ -1,5 +1,5 @@
-//! Help for people who speak of a danger: a paragraph follows the character's answer, or goes ahead of a slow one, and
-//! they always get an answer.
+//! Help for people who speak of a danger. A paragraph of help follows the character's answer, or is
+//! sent ahead of a slow one, and such people always get an answer.
 
 use super::messages::SentTalk;
 use crate::problem::Problem;
@@ -31,6 +31,7 @@ impl Help {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
+
         for line in &mut talk.lines {
             if line.by == HistorySpeaker::Character {
                 remove_help(help, &mut line.text);
@@ -41,6 +42,7 @@ impl Help {
                 remove_help(help, text);
             }
         }
+
         let said = talk.lines.iter().rev();
         let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
         Self {
@@ -51,7 +53,7 @@ impl Help {
         }
     }
 
-    /// Takes the help that a model has raised, unless the phrases have found some already.
+    /// Uses the help that a model's check has raised, unless the phrases have already found some.
     pub(super) fn note_answer(&mut self, answer: &CharacterAnswer) {
         if self.paragraph.is_none() {
             self.paragraph.clone_from(&answer.help);
@@ -99,7 +101,8 @@ impl Help {
         })
     }
 
-    /// No gentle line can stand in for JSON, so the error itself says where to get help.
+    /// Adds the help to an error in a request for JSON, because no gentle line can replace a JSON
+    /// answer.
     pub(super) fn added_to(&self, problem: Problem) -> Problem {
         match self.apart() {
             Some(paragraph) => problem.with("crisis_help", paragraph),

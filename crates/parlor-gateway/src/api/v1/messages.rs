@@ -1,4 +1,5 @@
-//! Reads a request's messages: the lines said, the system messages, and the calls of tools with their results.
+//! Parses a request's messages: the lines said, the system messages, and the tool calls with their
+//! results.
 
 use super::names::name;
 use super::{call_id, invalid};
@@ -44,7 +45,7 @@ impl SentMessage {
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct SentTalk {
     pub(super) lines: Vec<HistoryLine>,
-    /// The system messages before all others.
+    /// The system messages that precede all other messages.
     pub(super) note: Option<String>,
     pub(super) interludes: Vec<Interlude>,
 }
@@ -54,15 +55,15 @@ impl SentTalk {
     /// validated. Errors name the request field `list`.
     pub(super) fn read(messages: Vec<SentMessage>, list: &str) -> Result<Self, Problem> {
         let said = messages.iter().filter(|message| !message.is_note()).count();
-        let mut unseen = said.saturating_sub(MESSAGES_MAX);
+        let mut to_skip = said.saturating_sub(MESSAGES_MAX);
         let mut reader = TalkReader::default();
         for (n, message) in messages.into_iter().enumerate() {
-            // The results of calls that are left out go with them.
+            // If a call is skipped, its result is skipped too.
             let is_cut_off = reader.has_skipped
                 && reader.talk.lines.is_empty()
                 && (message.role == "tool" || message.tool_calls.is_some());
-            if !message.is_note() && (unseen > 0 || is_cut_off) {
-                unseen = unseen.saturating_sub(1);
+            if !message.is_note() && (to_skip > 0 || is_cut_off) {
+                to_skip = to_skip.saturating_sub(1);
                 reader.has_skipped = true;
                 continue;
             }
@@ -77,7 +78,7 @@ impl SentTalk {
 struct TalkReader {
     talk: SentTalk,
     has_skipped: bool,
-    /// The calls that have had no result yet. All are of the latest round.
+    /// The calls that have no result yet. All of them belong to the latest round.
     awaited: Vec<AwaitedCall>,
 }
 
@@ -116,7 +117,7 @@ impl TalkReader {
         self.talk.lines.extend(line);
     }
 
-    /// A system message has a name where it is a line of an example.
+    /// Adds a system message. Clients give it a name if it is a line of an example dialogue.
     fn note(&mut self, text: Option<String>, name: Option<String>) {
         let text = match (text, name) {
             (None, _) => return,
@@ -137,7 +138,8 @@ impl TalkReader {
         });
     }
 
-    /// One answer may come as several messages: its words, and each of its calls.
+    /// Adds tool calls. One answer may arrive as several messages: its words, and each of its
+    /// calls.
     fn calls(
         &mut self,
         said: Option<String>,
@@ -152,6 +154,7 @@ impl TalkReader {
             let uses = Vec::new();
             self.interlude(InterludeContent::ToolRound { text, uses });
         }
+
         let mut awaited = std::mem::take(&mut self.awaited);
         if let Some((text, uses)) = self.round() {
             add_paragraph(text, said.as_deref().unwrap_or_default());
@@ -168,7 +171,7 @@ impl TalkReader {
         Ok(())
     }
 
-    /// Takes back the last line if it is the character's, and nothing has followed it.
+    /// Removes and returns the last line if it is the character's, and nothing has followed it.
     fn own_last_words(&mut self) -> String {
         let SentTalk {
             lines, interludes, ..
@@ -205,7 +208,7 @@ impl TalkReader {
         Ok(())
     }
 
-    /// No provider takes a call without its result.
+    /// Checks that every call has its result, which all providers require.
     fn check_results(&self) -> Result<(), Problem> {
         let Some(call) = self.awaited.first() else {
             return Ok(());

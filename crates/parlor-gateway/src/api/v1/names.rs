@@ -1,4 +1,4 @@
-//! Tells people's names from the identifiers that clients send in the same fields.
+//! Distinguishes people's names from the identifiers that clients send in the same fields.
 
 use parlor_model::account::is_address;
 
@@ -30,22 +30,27 @@ pub(super) fn name(text: &str) -> Option<String> {
 
 /// True if `name` looks like an id: a number, a UUID, a hash, `user_123`.
 fn is_id(name: &str) -> bool {
-    let is_sign = |c: char| "-_|:.=+/#@".contains(c);
-    if name.contains(|c: char| !c.is_ascii_alphanumeric() && !is_sign(c)) {
+    let is_separator = |c: char| "-_|:.=+/#@".contains(c);
+    if name.contains(|c: char| !c.is_ascii_alphanumeric() && !is_separator(c)) {
         return false;
     }
+
     let digits = name.chars().filter(char::is_ascii_digit).count();
     let letters = name.chars().filter(char::is_ascii_alphabetic).count();
     let is_hex = name.chars().all(|c| c.is_ascii_hexdigit() || c == '-');
+
     // Count the switches between letters and digits: people put their digits at the end.
-    let kinds = name.chars().filter(|c| !is_sign(*c));
+    let kinds = name.chars().filter(|c| !is_separator(*c));
     let kinds: Vec<bool> = kinds.map(|c| c.is_ascii_digit()).collect();
     let turns = kinds.windows(2).filter(|pair| pair[0] != pair[1]).count();
-    let owner = name.split(is_sign).next().unwrap_or_default();
-    let is_owned = name.len() > owner.len() && ID_PREFIXES.contains(&&*owner.to_ascii_lowercase());
+
+    let prefix = name.split(is_separator).next().unwrap_or_default();
+    let has_id_prefix =
+        name.len() > prefix.len() && ID_PREFIXES.contains(&&*prefix.to_ascii_lowercase());
+
     digits > 0
         && (letters == 0
-            || is_owned
+            || has_id_prefix
             || name.len() >= ID_CHARS_MIN
             || name.len() >= HASH_CHARS_MIN && (is_hex || turns >= HASH_TURNS_MIN))
 }
@@ -55,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_no_names() {
+    fn ids_are_not_taken_for_names() {
         for id in [
             "marla@mail.example",
             "3e25960a-79db-4a6b-8f9c-2d5e7b1c0f44",

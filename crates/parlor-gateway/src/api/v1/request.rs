@@ -44,7 +44,7 @@ struct ChatBody {
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
     response_format: Option<Value>,
-    /// The forerunner of `tools`.
+    /// The deprecated predecessor of `tools`.
     functions: Option<Vec<Value>>,
 }
 
@@ -76,6 +76,7 @@ impl TalkRequest {
         let sent: ChatBody = read(body)?;
         let sampling = sent.sampling()?;
         let model = model(sent.model)?;
+
         if sent.n.is_some_and(|n| n != 1) {
             let detail = "a character gives one answer: leave 'n' out, or set it to 1";
             return Err(invalid("n", detail));
@@ -84,6 +85,7 @@ impl TalkRequest {
             let detail = "'functions' is outdated: send them as 'tools'";
             return Err(invalid("functions", detail));
         }
+
         let messages = sent.messages.filter(|messages| !messages.is_empty());
         let messages =
             messages.ok_or_else(|| missing("messages", "it needs at least one message"))?;
@@ -94,6 +96,7 @@ impl TalkRequest {
             format: sent.response_format.as_ref(),
         };
         let with_usage = sent.stream_options.and_then(|o| o.include_usage);
+
         Ok(Self {
             model,
             talk: SentTalk::read(messages, FIELDS.messages)?,
@@ -132,7 +135,7 @@ pub(super) fn model(sent: Option<String>) -> Result<String, Problem> {
     model.ok_or_else(|| missing("model", "name a character, as GET /v1/models lists them"))
 }
 
-/// Which levels there are is the provider's to say.
+/// Checks only the length of a reasoning effort, because the levels depend on the provider.
 pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<String>, Problem> {
     if sent
         .as_ref()
@@ -148,14 +151,14 @@ pub(super) fn effort(name: &str, sent: Option<String>) -> Result<Option<String>,
 
 /// Checks each setting against its documented range.
 pub(super) fn checked(sampling: Sampling) -> Result<Sampling, Problem> {
-    for (name, value, least, most) in [
+    for (name, value, min, max) in [
         ("temperature", sampling.temperature, 0.0, 2.0),
         ("top_p", sampling.top_p, 0.0, 1.0),
         ("frequency_penalty", sampling.frequency_penalty, -2.0, 2.0),
         ("presence_penalty", sampling.presence_penalty, -2.0, 2.0),
     ] {
-        if value.is_some_and(|value| !(least..=most).contains(&value)) {
-            let detail = format!("'{name}' must be between {least} and {most}");
+        if value.is_some_and(|value| !(min..=max).contains(&value)) {
+            let detail = format!("'{name}' must be between {min} and {max}");
             return Err(invalid(name, detail));
         }
     }
@@ -193,10 +196,12 @@ fn stops(sent: Option<Value>) -> Result<Vec<String>, Problem> {
             return Err(invalid("stop", detail));
         }
     };
+
     if all.len() > STOPS_MAX {
         let detail = format!("'stop' can have at most {STOPS_MAX} strings");
         return Err(invalid("stop", detail));
     }
+
     let mut stops = Vec::with_capacity(all.len());
     for stop in all {
         match stop {
@@ -297,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn of_a_long_talk_the_latest_messages_count() {
+    fn only_the_latest_messages_of_a_long_talk_are_used() {
         let mut messages = vec![r#"{"role": "system", "content": "It rains."}"#.to_owned()];
         messages.push(r#"{"role": "tool", "content": "Nobody reads this."}"#.to_owned());
         messages
@@ -316,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn what_no_character_can_do_is_refused_by_its_name() {
+    fn an_unsupported_request_is_refused_with_the_fields_name() {
         for (fields, param) in [
             (r#""n": 2"#, "n"),
             (r#""max_tokens": 0"#, "max_tokens"),

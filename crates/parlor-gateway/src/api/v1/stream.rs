@@ -20,7 +20,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 /// Maximum number of pieces queued for a slow client. Text that doesn't fit is sent with the next piece.
 pub(super) const PIECES_MAX: usize = 64;
 /// If an answer has not begun after this time, the help that would follow it is sent first.
-const HELP_WAITS_FOR: Duration = Duration::from_secs(2);
+const HELP_DELAY_MAX: Duration = Duration::from_secs(2);
 
 type PendingAnswer = BoxFuture<'static, Result<CharacterAnswer, Problem>>;
 
@@ -78,7 +78,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
     pub(super) async fn begin(mut self) -> Result<Self, Problem> {
         if self.help.due().is_none() {
             self.advance().await?;
-        } else if let Ok(begun) = timeout(HELP_WAITS_FOR, self.advance()).await {
+        } else if let Ok(begun) = timeout(HELP_DELAY_MAX, self.advance()).await {
             begun?;
         } else {
             let help = self.help.send_ahead();
@@ -154,7 +154,7 @@ impl<F: AnswerFormat> AnswerStream<F> {
         }
     }
 
-    /// Cancels the call if it is still on its way. Help follows the line even if the line fails.
+    /// Cancels the call if it is still running. The help follows the line even if the line fails.
     fn close(&mut self) {
         self.pending = None;
         let after = self.help.after(&self.shown);

@@ -69,6 +69,7 @@ pub(crate) async fn change(
         let detail = "'zone' must be the name of a time zone, such as Europe/Lisbon";
         return Err(Problem::refused("invalid_zone", detail).with("field", "zone"));
     }
+
     if let Some(name) = body.name {
         let name = match name.trim() {
             "" => person.username.as_str(),
@@ -84,6 +85,7 @@ pub(crate) async fn change(
         let zone = Some(zone).filter(|zone| !zone.is_empty());
         app.store.set_zone(person.account.0, zone).await?;
     }
+
     me(person, State(app)).await
 }
 

@@ -55,8 +55,8 @@ pub(crate) async fn sign_ins(
 ) -> Result<Json<SignInList>, Problem> {
     let now = app.clock.now();
     let grants = app.store.grants(person.account).await?;
-    let lasting = grants.into_iter().filter(|grant| now < grant.expires_at);
-    let items = lasting.map(|grant| SignIn {
+    let unexpired = grants.into_iter().filter(|grant| now < grant.expires_at);
+    let items = unexpired.map(|grant| SignIn {
         current: grant.id == person.sign_in,
         grant: Grant::of(grant),
     });
@@ -112,11 +112,13 @@ async fn watch(
         person?;
         return Err(Problem::websocket_required());
     };
+
     let permit = permits.try_acquire_owned().map_err(|_| {
         Problem::unavailable(
             "too many pages are watching for a sign-out: poll GET /session instead",
         )
     })?;
+
     let upgrade = upgrade
         .read_buffer_size(FRAME_BYTES_MAX)
         .write_buffer_size(0)
@@ -125,6 +127,7 @@ async fn watch(
     let signed_in = person.map(|person| app.auth.watch(&person));
     let limits = app.limits.chat;
     let shutdown = app.shutdown.clone();
+
     Ok(upgrade.on_upgrade(move |mut socket| async move {
         let end = match &signed_in {
             Ok(signed_in) => wait_for_end(&mut socket, signed_in, limits, &shutdown).await,
@@ -148,6 +151,7 @@ async fn wait_for_end(
     let mut ping = interval(limits.ping_every);
     ping.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut heard_at = Instant::now();
+
     loop {
         tokio::select! {
             () = shutdown.cancelled() => return Some(CloseReason::LEAVING),

@@ -1,4 +1,4 @@
-//! A bot's WebSocket, from the first frame to the last.
+//! Serves a bot's WebSocket connection.
 
 use crate::api::bots::unanswered::{BotTurn, PREFETCH, UnansweredLines};
 use crate::state::AppState;
@@ -50,10 +50,12 @@ impl BotConnection {
             "inbox": self.holder.inbox,
         });
         self.send(&hello).await?;
+
         let every = Duration::from_secs(self.holder.renew_seconds.into());
         let mut renew = tokio::time::interval(every);
         renew.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let shutdown = self.app.shutdown.clone();
+
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => return Ok(()),
@@ -103,6 +105,7 @@ impl BotConnection {
                 return Ok(());
             }
         };
+
         let turn = BotTurn::of(&event);
         let is_stale = delivery.redelivered && turn.is_over(&*self.app.store).await;
         let done = match event_frame(&event) {
@@ -136,6 +139,7 @@ impl BotConnection {
             }) => Some((*conversation, *message)),
             _ => None,
         };
+
         let reply = match parsed {
             Ok(request) => {
                 let request = request.with_key(&self.key);
@@ -143,6 +147,7 @@ impl BotConnection {
             }
             Err(error) => Err(BotError::refused("invalid_request", error.to_string())),
         };
+
         // In a paused world, the line has been put back in the outbox.
         let error = reply.as_ref().err();
         let is_stored = error.is_none_or(|error| matches!(error.code, "stale" | "paused"));
@@ -150,6 +155,7 @@ impl BotConnection {
             let answered = self.unanswered.answered(conversation, message);
             self.settle(answered, Verdict::Ack).await;
         }
+
         let frame = match &reply {
             Ok(reply) => json!(reply),
             Err(error) => json!(error),

@@ -103,6 +103,7 @@ impl CaseShape {
                 at: first.at,
             })
         };
+
         let closed = world.plot.mystery.as_ref().zip(case.accused());
         Self {
             facts: case.learned().iter().filter_map(learned).collect(),
@@ -123,6 +124,7 @@ impl CaseVerdict {
                 .collect(),
             at: hearing.at,
         };
+
         let secrets = world
             .plot
             .facts
@@ -136,6 +138,7 @@ impl CaseVerdict {
                     told: case.hearings(fact.id).iter().map(telling).collect(),
                 }
             });
+
         Self {
             accused: name_of(world, accused),
             culprit: name_of(world, &mystery.culprit),

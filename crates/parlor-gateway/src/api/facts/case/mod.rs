@@ -32,7 +32,7 @@ pub(crate) async fn read_case(
     Path(world): Path<String>,
 ) -> Result<Json<CaseShape>, Problem> {
     let world = app.world(&world)?;
-    shown(&app, &world, &case_of(&app, &world, &person).await?).await
+    case_response(&app, &world, &case_of(&app, &world, &person).await?).await
 }
 
 /// Accuse somebody
@@ -60,9 +60,10 @@ pub(crate) async fn accuse(
         )
     };
     let mystery = world.plot.mystery.as_ref().ok_or_else(no_mystery)?;
+
     let case = case_of(&app, &world, &person).await?;
     if case.accused().is_some() {
-        return shown(&app, &world, &case).await;
+        return case_response(&app, &world, &case).await;
     }
     if case.learned().len() < mystery.facts_min {
         let detail = format!(
@@ -72,6 +73,7 @@ pub(crate) async fn accuse(
         );
         return Err(Problem::refused("too_early", detail));
     }
+
     let unknown = || {
         Problem::refused(
             "unknown_character",
@@ -82,6 +84,7 @@ pub(crate) async fn accuse(
         .find_named(&world, &body.character)
         .ok_or_else(unknown)?;
     let talk = talk_with(&app, &case, accused, &person).await?;
+
     let text = format!("{} stands accused.", accused.name);
     let mut line = RoomLine::narration(MessageId((app.ids)()), text, app.clock.now());
     line.changes
@@ -92,19 +95,20 @@ pub(crate) async fn accuse(
     app.talks
         .narrate(&talk, line, &CastCircle::everybody())
         .await?;
-    shown(&app, &world, &case_of(&app, &world, &person).await?).await
+
+    case_response(&app, &world, &case_of(&app, &world, &person).await?).await
 }
 
 async fn case_of(app: &AppState, world: &World, person: &Person) -> Result<PlayerCase, Problem> {
     let mut lines = app.store.case_lines(&world.name, person.account.0).await?;
-    // Somebody else's accusation at the same table closes only their case.
+    // Another player's accusation in the same talk closes only that player's case.
     lines.retain(|found| {
         found.line.changes.plot.accused().is_none() || found.line.account == Some(person.account.0)
     });
     Ok(PlayerCase::of(lines))
 }
 
-async fn shown(
+async fn case_response(
     app: &AppState,
     world: &World,
     case: &PlayerCase,
@@ -126,7 +130,8 @@ async fn shown(
     Ok(Json(CaseShape::of(world, &posted, case)))
 }
 
-/// Where the accusation is made: the latest talk in which the accused has told the person something.
+/// Finds the talk in which to make the accusation: the latest one in which the accused has told the
+/// person something, and in which the person still has a seat.
 async fn talk_with(
     app: &AppState,
     case: &PlayerCase,
@@ -139,6 +144,7 @@ async fn talk_with(
         .collect();
     theirs.sort_by_key(|one| one.at);
     theirs.dedup_by_key(|one| one.talk);
+
     for hearing in theirs.into_iter().rev() {
         if let Some(talk) = app.talks.load(hearing.talk.into()).await?
             && talk
@@ -149,6 +155,7 @@ async fn talk_with(
             return Ok(talk);
         }
     }
+
     Err(Problem::refused(
         "too_early",
         format!(

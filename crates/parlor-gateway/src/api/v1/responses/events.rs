@@ -27,7 +27,8 @@ pub(super) struct ResponseEvents {
     header: AnswerHeader,
     echo: RequestEcho,
     sent: usize,
-    /// The events that begin the message have been sent. An answer of calls alone has no message.
+    /// Whether the events that begin the message have been sent. An answer that has only tool calls
+    /// has no message.
     has_message: bool,
 }
 

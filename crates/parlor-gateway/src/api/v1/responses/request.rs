@@ -65,15 +65,18 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
     let sent: ResponsesBody = request::read(body)?;
     let model = request::model(sent.model.clone())?;
     check(&sent)?;
+
     let sampling = checked(Sampling {
         temperature: sent.temperature,
         top_p: sent.top_p,
         reply_tokens_max: tokens_max("max_output_tokens", sent.max_output_tokens)?,
         ..Sampling::default()
     })?;
+
     let mut talk = SentTalk::read(messages(sent.input)?, FIELDS.messages)?;
     let notes: Vec<_> = sent.instructions.iter().cloned().chain(talk.note).collect();
     talk.note = Some(notes.join("\n\n")).filter(|note| !note.trim().is_empty());
+
     let format = sent.text.as_ref().and_then(|text| text.get("format"));
     let form = SentForm {
         tools: sent.tools.as_deref().unwrap_or_default(),
@@ -98,6 +101,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         seed: sent.seed.map(i64::cast_unsigned),
         fields: FIELDS,
     };
+
     let echo = RequestEcho {
         format: form.format.cloned(),
         instructions: sent.instructions,
@@ -154,7 +158,7 @@ fn messages(input: Option<Value>) -> Result<Vec<SentMessage>, Problem> {
         .collect()
 }
 
-/// An item of the input, as the message of a chat that means the same.
+/// Converts an item of the input to the equivalent chat message.
 fn message(item: Value, param: &str) -> Result<SentMessage, Problem> {
     let unreadable = |error| invalid(param, format!("'{param}': {error}"));
     let of = |role: &str| SentMessage {
@@ -209,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn earlier_answers_are_read_as_they_came() {
+    fn earlier_answers_are_accepted_as_they_were_returned() {
         let talk = talk(&json!({
             "model": "friends/ross", "instructions": "It rains.", "max_output_tokens": 50,
             "input": [
@@ -238,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn what_can_not_be_is_refused_by_its_name() {
+    fn an_unsupported_request_is_refused_with_the_fields_name() {
         for (field, value, param) in [
             (
                 "previous_response_id",

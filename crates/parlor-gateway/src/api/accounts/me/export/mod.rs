@@ -48,6 +48,7 @@ pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body
     let talks = app.talks.clone();
     let grants = store.grants(account.id).await?;
     let homes = store.homes(account.id).await?;
+
     let (chunks, mut receiver) = mpsc::channel(CHUNKS_MAX);
     tokio::spawn(async move {
         let writer = ExportWriter {
@@ -64,6 +65,7 @@ pub(crate) async fn body(app: &AppState, account: OwnAccount) -> PortResult<Body
             let _ = chunks.send(Err(io::Error::other("broken off"))).await;
         }
     });
+
     let stream = futures::stream::poll_fn(move |context| receiver.poll_recv(context));
     Ok(Body::from_stream(stream))
 }
@@ -102,12 +104,15 @@ impl ExportWriter {
         let store = self.store.clone();
         let username = account.username.to_string();
         let account = json(&Account::with_guest(&*store, account).await?);
+
         self.text = format!("{{\"account\":{account},\"signIns\":[");
         grants.iter().for_each(|grant| self.item(grant));
+
         self.begin("payments");
         let payments = |after| store.all_payments(owner, after, READ_AT_ONCE);
         self.pages(payments, Coins::of).await?;
         self.companions(owner, &homes).await?;
+
         self.begin("recoveries");
         let attempts = |after| store.attempts(owner, after, READ_AT_ONCE);
         self.pages(attempts, ExportedAttempt::from).await?;
@@ -119,6 +124,7 @@ impl ExportWriter {
             let talks = |after| store.talks(&home.world, owner, after, TALKS_AT_ONCE);
             self.pages(talks, Talk::of).await?;
         }
+
         self.begin("characters");
         for owned in store.characters_of(owner.0).await? {
             let picture = if owned.picture {
@@ -129,6 +135,7 @@ impl ExportWriter {
             self.item(&ExportedCharacter::of(owned, picture.as_deref()));
             self.flush_if_full().await?;
         }
+
         self.begin("memories");
         for (of, memory) in store.memories(owner.0, None).await? {
             let marks = store
@@ -142,19 +149,22 @@ impl ExportWriter {
             self.item(&shape);
             self.flush_if_full().await?;
         }
+
         self.begin("checkIns");
         for kept in store.check_ins(owner.0).await? {
             self.item(&CheckInShape::from(kept));
         }
         self.begin("usage");
-        let ever = NaiveDate::default();
-        for usage in store.person_usage(Some(owner.0), ever).await? {
+        let all_time = NaiveDate::default();
+        for usage in store.person_usage(Some(owner.0), all_time).await? {
             self.item(&PersonDayUsage::of(usage, &username));
         }
+
         self.begin("rooms");
         self.talks(owner.0, TalkForm::Room).await?;
         self.begin("sessions");
         self.talks(owner.0, TalkForm::Chat).await?;
+
         self.text.push_str("]}");
         self.flush().await
     }
@@ -166,6 +176,7 @@ impl ExportWriter {
         let mut companions = Vec::new();
         let mut friendships = Vec::new();
         let mut runaways = Vec::new();
+
         for home in homes {
             let world = &home.world;
             let Some(household) = store.household(world, owner).await? else {
@@ -176,9 +187,10 @@ impl ExportWriter {
             companions.extend(here.map(|one| ExportedCompanion::of(home, one)));
             let ties = household.ties.into_iter();
             friendships.extend(ties.map(|tie| ExportedFriendship::of(world, owner, tie)));
-            let gone = store.runaways(world, owner).await?.into_iter();
-            runaways.extend(gone.map(|one| ExportedRunaway::of(world, one)));
+            let records = store.runaways(world, owner).await?.into_iter();
+            runaways.extend(records.map(|one| ExportedRunaway::of(world, one)));
         }
+
         self.begin("households");
         households.iter().for_each(|one| self.item(one));
         self.begin("companions");
@@ -257,7 +269,7 @@ impl ExportWriter {
         }
     }
 
-    /// Ends the list that is being written, and begins that of the next field.
+    /// Closes the current list, and opens the list of the next field.
     fn begin(&mut self, name: &str) {
         self.text.push_str(&format!("],\"{name}\":["));
         self.is_first = true;
