@@ -121,7 +121,7 @@ pub(crate) enum Command {
     /// Show what is kept and what is about to be deleted, or confirm a shorter retention
     #[command(after_help = "Examples:\n  parlor retention\n  parlor retention --confirm")]
     Retention(commands::retention::RetentionArgs),
-    /// Move old months of history into compressed JSON Lines, or restore one
+    /// Move old months of the worlds' history into compressed JSON Lines, or restore one
     #[command(
         after_help = "Examples:\n  parlor archive --before 2026-01-01 --dir archive\n  parlor archive --restore archive/messages-2025-12.jsonl.gz"
     )]
