@@ -25,8 +25,9 @@ pub(crate) async fn withhold_for_line(
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
     let names: Vec<_> = talk.members.iter().map(|one| one.name.clone()).collect();
     for of in Acquaintance::all_in(talk) {
+        // A model also draws on what was said aloud while a person was away, when it answers them later.
         let seat = talk.person(of.owner).map(|person| person.seat);
-        if seat.is_some_and(|seat| line.audience.contains(&seat)) {
+        if seat.is_some_and(|seat| !line.whisper || line.audience.contains(&seat)) {
             withhold(runner, &of, taken_back.clone(), names.clone()).await?;
         }
     }

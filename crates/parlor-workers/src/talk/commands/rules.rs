@@ -27,7 +27,10 @@ pub(super) fn permitted(
     found: Option<RoomLine>,
 ) -> Result<RoomLine, RoomError> {
     let member = talk.person(account).ok_or(RoomError::UnknownRoom)?;
-    let found = found.filter(|line| talk.is_known_to(member, line));
+    // A game withdraws its narration in the name of the owner, who may have been away when it happened.
+    let is_withdrawn_narration =
+        |line: &RoomLine| deed == Deed::Delete && line.is_narration() && talk.owner == account;
+    let found = found.filter(|line| talk.is_known_to(member, line) || is_withdrawn_narration(line));
     let is_theirs = found
         .as_ref()
         .is_some_and(|line| line.account == Some(account));
