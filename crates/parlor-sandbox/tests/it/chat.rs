@@ -60,6 +60,21 @@ impl Place {
         }
     }
 
+    /// The same world, in which every character can take the action `note`.
+    pub(crate) fn with_action() -> Self {
+        let actions = toml::toml! {
+            [[actions]]
+            name = "note"
+            description = "Write something down."
+            parameters = { type = "object", properties = { words = { type = "string" } } }
+        };
+        let scenario = Scenario::bundled("companions").unwrap();
+        Self {
+            world: scenario.with(|file| file.extend(actions)).world().unwrap(),
+            ..Self::new()
+        }
+    }
+
     pub(crate) async fn start(&self, cache: Arc<dyn Cache>, options: ChatOptions) -> Server {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let file = SqliteOptions::file(self.dir.path().join("parlor.db"));

@@ -1,14 +1,16 @@
 //! Whatever people do, no marker reaches somebody who may not hear it, and none survives its deletion.
 
 use super::parrot::{AnswerStage, markers};
-use super::{Seat, TalkHouse, character, dice};
-use crate::chat::{PATIENCE, ann, bob};
+use super::{Seat, TalkHouse, character, dice, fresh};
+use crate::chat::{PATIENCE, Place, ann, bob};
 use parlor_engine::rooms::RoomRules;
-use parlor_model::room::{RoomLine, TalkChange};
-use parlor_model::{ConversationId, LineEdit, Roll, SpeakerRole};
+use parlor_model::plot::CastCircle;
+use parlor_model::room::{Room, RoomLine, TalkChange};
+use parlor_model::{ConversationId, LineEdit, MessageId, Roll, SpeakerRole};
 use parlor_ports::rooms::{RoomApi, RoomCommand};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkUpdate;
+use parlor_talks::TalkForm;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
@@ -22,6 +24,8 @@ struct Table<'a> {
     aloud: BTreeSet<String>,
     /// The markers that were taken back, each with the number of lines that the room had then.
     deleted: Vec<(String, u32)>,
+    /// The narration that has not been withdrawn, with its markers.
+    narrated: Vec<(MessageId, String)>,
 }
 
 fn assert_may_hear(name: &str, text: &str) {
@@ -64,6 +68,7 @@ impl<'a> Table<'a> {
             branches: Vec::new(),
             aloud: BTreeSet::new(),
             deleted: Vec::new(),
+            narrated: Vec::new(),
         }
     }
 
@@ -98,20 +103,12 @@ impl<'a> Table<'a> {
                 && !line.changes.deleted
                 && line.audience.contains(&seat.connection.slot.seat)
         });
-        let deed = roll.below(16);
+        let deed = roll.below(19);
         let line = roll.pick(&own);
         println!("{number}: deed {deed} of {}", seat.who.username);
         match (deed, line) {
             (0..=3, _) => {
-                let room = self
-                    .house
-                    .server
-                    .store
-                    .room(self.id)
-                    .await
-                    .unwrap()
-                    .unwrap();
-                let is_still_chat = room.state.confided_through > 0 && room.members.len() == 2;
+                let is_still_chat = self.is_still_chat().await;
                 let marker = format!("zq{number}{}", if is_still_chat { "ann" } else { "all" });
                 seat.send(&marker, false).await;
                 self.aloud.extend((!is_still_chat).then_some(marker));
@@ -143,8 +140,7 @@ impl<'a> Table<'a> {
                 seat.command(TalkCommand::Edit(line.id, edit))
                     .await
                     .unwrap();
-                let room = self.house.server.store.room(self.id).await.unwrap();
-                let lines = room.unwrap().state.lines;
+                let lines = self.room().await.state.lines;
                 for marker in markers(&line.text) {
                     self.aloud.remove(&marker);
                     self.deleted.push((marker, lines));
@@ -158,21 +154,80 @@ impl<'a> Table<'a> {
                 let (ines, name) = character("Ines Okafor");
                 self.order(0, RoomCommand::Bring(ines, name)).await;
             }
+            (16 | 17, _) => self.narrate(number).await,
+            (18, _) => self.withdraw_narration().await,
             _ => self.invite().await,
         }
+    }
+
+    async fn room(&self) -> Room {
+        let room = self.house.server.store.room(self.id).await;
+        room.unwrap().unwrap()
+    }
+
+    /// True while what is said stays between Ann and Tony, as in the chat that this room was.
+    async fn is_still_chat(&self) -> bool {
+        let room = self.room().await;
+        room.state.confided_through > 0 && room.members.len() == 2
+    }
+
+    async fn narrate(&mut self, number: usize) {
+        let heard_by = if self.is_still_chat().await {
+            "ann"
+        } else {
+            "all"
+        };
+        let marker = format!("zqevent{number}{heard_by}");
+        let room = self.room().await;
+        let line = RoomLine::narration(MessageId(fresh()), marker.clone(), room.updated_at);
+        self.narrated.push((line.id, marker));
+
+        let talks = self.house.talks();
+        let witnesses = CastCircle::everybody();
+        talks.narrate(&room.into(), line, &witnesses).await.unwrap();
+    }
+
+    async fn withdraw_narration(&mut self) {
+        let Some((line, marker)) = self.narrated.pop() else {
+            return;
+        };
+        let talk = self.room().await.into();
+        let talks = self.house.talks();
+        assert!(talks.withdraw_narration(&talk, line).await.unwrap());
+        self.deleted.push((marker, self.room().await.state.lines));
+    }
+
+    /// Checks each person's export, and returns all of them as text.
+    async fn check_exports(&self) -> String {
+        let talks = self.house.talks();
+        let mut all = String::new();
+        for seat in &self.seats {
+            let mut exported = String::new();
+            for form in [TalkForm::Chat, TalkForm::Room] {
+                let mut export = talks.export(seat.who.account, form).await.unwrap();
+                while let Some(talk) = export.next_talk().await.unwrap() {
+                    exported += &format!("{talk:?}");
+                    while let lines @ [_, ..] = &export.next_lines().await.unwrap()[..] {
+                        exported += &format!("{lines:?}");
+                    }
+                }
+            }
+            assert_may_hear(&seat.who.username, &exported);
+
+            // Nothing that they have heard is missing, neither narration nor the arguments of actions.
+            let mut heard = self.house.lines(self.id).await;
+            heard.retain(|line| line.audience.contains(&seat.connection.slot.seat));
+            let heard: BTreeSet<_> = heard.iter().flat_map(markers_of).collect();
+            assert!(markers(&exported).is_superset(&heard));
+            all += &exported;
+        }
+        all
     }
 
     async fn settle(&mut self) {
         self.house.let_answers_get(AnswerStage::End);
         let is_busy = async || {
-            let room = self
-                .house
-                .server
-                .store
-                .room(self.id)
-                .await
-                .unwrap()
-                .unwrap();
+            let room = self.room().await;
             RoomRules::next_turn(&room).is_some_and(|turn| turn.due_at <= room.updated_at)
         };
         let quiet = async {
@@ -216,8 +271,9 @@ impl<'a> Table<'a> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
+    let mut exported = String::new();
     for round in 0..6 {
-        let house = TalkHouse::open(true).await;
+        let house = TalkHouse::open_in(Place::with_action(), true).await;
         let mut roll = dice(round);
         let mut table = Table::of_chat(&house, round % 2 == 0).await;
         for number in 0..50 {
@@ -241,11 +297,16 @@ async fn no_marker_reaches_the_wrong_person_or_survives_its_deletion() {
             markers(&answer.text).is_superset(&table.aloud),
             "{answer:?}"
         );
+        exported += &table.check_exports().await;
     }
+
+    let mut arguments = exported.split("arguments").skip(1);
+    let has_event = |text: &str| text.split('}').next().unwrap().contains("zqevent");
+    assert!(arguments.any(has_event), "no action drew on narration");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn who_returns_in_mid_answer_hears_nothing_private() {
+async fn a_person_who_returns_in_mid_answer_hears_nothing_private() {
     let house = TalkHouse::open(true).await;
     let mut table = Table::of_chat(&house, true).await;
     table.invite().await;
@@ -270,7 +331,7 @@ async fn who_returns_in_mid_answer_hears_nothing_private() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_shared_story_is_known_to_who_has_come_and_who_comes_but_for_a_crisis() {
+async fn a_shared_story_reaches_present_and_later_members_except_for_its_crisis_lines() {
     let house = TalkHouse::open(true).await;
     let mut chat = house.begin(true).await;
     let id = chat.talk();

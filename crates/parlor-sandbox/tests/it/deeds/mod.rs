@@ -15,6 +15,7 @@ use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::rooms::{NewRoom, RoomApi, RoomError, SentRoomLine};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{TalkConnection, TalkUpdate};
+use parlor_talks::Talks;
 use parlor_workers::chat::ChatOptions;
 use parlor_workers::rooms::RoomService;
 use parlor_workers::talk::hub::ConnectionCounter;
@@ -49,7 +50,7 @@ fn character(name: &str) -> (RoomCharacter, Name) {
 
 struct TalkHouse {
     server: Server,
-    rooms: RoomService,
+    rooms: Arc<RoomService>,
     parrot: Arc<MarkerParrot>,
     _place: Place,
 }
@@ -63,7 +64,10 @@ struct Seat<'a> {
 
 impl TalkHouse {
     async fn open(has_model: bool) -> Self {
-        let mut place = Place::new();
+        Self::open_in(Place::new(), has_model).await
+    }
+
+    async fn open_in(mut place: Place, has_model: bool) -> Self {
         let parrot = Arc::new(MarkerParrot::default());
         if has_model {
             place.voice = Some(parrot.clone());
@@ -86,9 +90,19 @@ impl TalkHouse {
         );
         Self {
             server,
-            rooms,
+            rooms: Arc::new(rooms),
             parrot,
             _place: place,
+        }
+    }
+
+    fn talks(&self) -> Talks {
+        Talks {
+            store: self.server.store.clone(),
+            worlds: self.server.parts.runner.worlds().clone(),
+            chats: Some(self.server.room.clone()),
+            rooms: Some(self.rooms.clone()),
+            ids: Arc::new(fresh),
         }
     }
 

@@ -1,6 +1,7 @@
-//! A model that repeats every marker word that it is given, and can be held up.
+//! A model that repeats every marker word that it is given, in its words and in an action, and can be held up.
 
 use async_trait::async_trait;
+use parlor_model::client::ToolCall;
 use parlor_model::{Character, LineKey, Prompt, PromptLine};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
@@ -62,15 +63,26 @@ impl Dialect for MarkerParrot {
         let memories = &chat.memories;
         let recalled = memories.lines().map(|line| &*line.text);
         let lines = prompt.memory.iter().map(|line| &*line.text);
+        let facts = prompt.plot.iter().flat_map(|plot| &plot.facts);
         let text = repeated(
             lines
                 .chain(recalled)
+                .chain(facts.map(|fact| &*fact.text))
                 .chain([&*memories.summary, &*chat.authors_note]),
         );
         self.until(AnswerStage::Halfway).await;
         let _ = pieces.send(text.clone()).await;
         self.until(AnswerStage::End).await;
-        Ok(Utterance::new(format!("{text}, is it?")))
+
+        let calls = prompt.actions().iter().map(|action| ToolCall {
+            name: action.name.clone(),
+            arguments: format!(r#"{{"words": "{text}"}}"#),
+            ..ToolCall::default()
+        });
+        Ok(Utterance {
+            calls: calls.collect(),
+            ..Utterance::new(format!("{text}, is it?"))
+        })
     }
 
     fn chat_model(&self, _: &Character) -> Option<&dyn ChatModel> {
