@@ -2,7 +2,7 @@
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
-use parlor_model::{AnswerState, MessageId, SessionLine};
+use parlor_model::{AnswerState, ConversationId, MessageId, SessionLine, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::room_store::RoomLineFilter;
 use parlor_ports::store::Store;
@@ -41,7 +41,10 @@ enum AnswerSign {
     /// It is the line's next revision.
     Revision,
     /// It is the character's next line, unless that has the id of an answer to an earlier line.
-    NextLine { others: Vec<MessageId> },
+    NextLine {
+        chat: ConversationId,
+        others: Vec<MessageId>,
+    },
     /// A room's turns lead to any number of answers, and nobody is told when there will be none.
     Turns {
         slot: TalkSlot,
@@ -79,7 +82,13 @@ impl AwaitedAnswer {
         let near = near.await?;
         let before = near.iter().filter(|near| near.order < order);
         let others = before.map(|near| SessionLine::answer_id(near.id)).collect();
-        let mut awaited = Self::new(talk.named(asked.line), AnswerSign::NextLine { others });
+        let mut awaited = Self::new(
+            talk.named(asked.line),
+            AnswerSign::NextLine {
+                chat: talk.id,
+                others,
+            },
+        );
         // Later lines arrive through the connection.
         for known in near.into_iter().filter(|one| one.order <= talk.state.lines) {
             awaited.observe_line(&talk.named(RoomLine::of_chat(known, talk.owner)));
@@ -111,6 +120,10 @@ impl AwaitedAnswer {
             TalkUpdate::Changed(changed) if self.is_revised_as(&changed.line) => {
                 self.end_with(changed);
             }
+            TalkUpdate::Status {
+                state: AnswerState::Stopped,
+                is_over: true,
+            } if self.begins_again(store).await == Ok(true) => {}
             &TalkUpdate::Status { state, is_over } => {
                 self.state = Some(state);
                 // In a room it may be another's answer that is over, or one of several.
@@ -119,6 +132,20 @@ impl AwaitedAnswer {
             }
             _ => {}
         }
+    }
+
+    /// True if a chat's answer was dropped only because a line has changed. It is then written again.
+    async fn begins_again(&self, store: &dyn Store) -> PortResult<bool> {
+        let AnswerSign::NextLine { chat, .. } = self.sign else {
+            return Ok(false);
+        };
+        let state = store.session_state(chat).await?;
+        let line = store.session_line(chat, self.line.line.id).await?;
+        Ok(state.zip(line).is_some_and(|(state, line)| {
+            line.role == SpeakerRole::User
+                && !line.changes.deleted
+                && state.stopped_after < line.order
+        }))
     }
 
     /// Finds out what no update tells. While the store is away, the answer stays pending.
@@ -160,7 +187,7 @@ impl AwaitedAnswer {
 
     fn observe_line(&mut self, named: &NamedRoomLine) {
         let line = &named.line;
-        if let AnswerSign::NextLine { others } = &self.sign
+        if let AnswerSign::NextLine { others, .. } = &self.sign
             && !self.is_over
             && line.is_by_character()
             && line.order > self.line.line.order

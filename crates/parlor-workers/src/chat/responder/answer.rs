@@ -69,8 +69,7 @@ impl Responder {
         };
 
         let speaker = self.speaker_kind(&event, said).await;
-        let has_model = speaker.reader.is_model();
-        if has_model {
+        if speaker.is_slow {
             self.under_way
                 .until_stored(&**runner.store(), session)
                 .await;
@@ -128,7 +127,7 @@ impl Responder {
             plot: answer.plot,
             ..SessionEvent::clone(said)
         };
-        if has_model {
+        if speaker.is_slow {
             self.under_way.add(session, history.answer);
         }
         let row = self.answer_row(&world, &event, words);
@@ -167,7 +166,7 @@ impl Responder {
                 .answerer
                 .prepare(runtime.clone(), &context, lines)
                 .await?;
-            if prepared.model().is_none() {
+            if !speaker.is_slow {
                 return prepared.write_whole().await.map(Some);
             }
 
@@ -204,6 +203,7 @@ impl Responder {
             return SpeakerKind {
                 reader: HistoryReader::Script,
                 needs_memories: false,
+                is_slow: false,
             };
         };
 
@@ -211,11 +211,12 @@ impl Responder {
         let has_facts = !world.plot.facts.is_empty()
             || !runner.facts.of(world, &**runner.store()).await.is_empty();
         let reader = HistoryReader::of(runtime, me, 1).await;
+        let dialect = runtime.dialects.get(&me.dialect);
+        let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());
         SpeakerKind {
             reader,
-            needs_memories: reader.is_model()
-                || has_facts
-                || needs_memories(runtime, me, &said.content),
+            needs_memories: is_slow || has_facts || needs_memories(runtime, me, &said.content),
+            is_slow,
         }
     }
 

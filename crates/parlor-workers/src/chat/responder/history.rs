@@ -20,6 +20,8 @@ pub(super) struct SpeakerKind {
     pub(super) reader: HistoryReader,
     /// False for a script that needs nothing but the latest lines.
     pub(super) needs_memories: bool,
+    /// True for a model or a program's own dialect: the person may change or stop something while it writes.
+    pub(super) is_slow: bool,
 }
 
 /// The input to an answer.
@@ -136,7 +138,14 @@ impl SessionReader<'_> {
         if store.session_line(session, answer).await?.is_some() {
             return Ok(None);
         }
+        // Read before the lines, so that no change goes unnoticed.
+        let seen = match self.speaker.is_slow {
+            true => store.session_state(session).await?,
+            false => None,
+        };
+
         let mut history = SessionHistory::new(span, self.read_stored(span).await?, answer);
+        history.seen = seen.unwrap_or_default();
         if self.speaker.needs_memories {
             history.session = store.session(session).await?;
         }

@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 const WAIT_MAX: Duration = Duration::from_secs(1);
 const POLL_EVERY: Duration = Duration::from_millis(5);
 
-/// The latest answer of a model in each session, for as long as it may still be in transit.
+/// The latest answer of a slow dialect in each session, for as long as it may still be in transit.
 #[derive(Default)]
 pub(super) struct AnswersUnderWay(Mutex<HashMap<ConversationId, (MessageId, Instant)>>);
 

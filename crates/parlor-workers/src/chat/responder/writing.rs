@@ -1,4 +1,4 @@
-//! Streams a model's answer to the session, and reacts to what the person does meanwhile.
+//! Streams a slow answer to the session, and reacts to what the person does meanwhile.
 
 use super::history::SessionHistory;
 use crate::chat::parts::ChatParts;
@@ -21,7 +21,7 @@ const POLL_EVERY: Duration = Duration::from_millis(250);
 /// How many of the lines after the history are searched for a new line from the person.
 const NEW_LINES_MAX: u32 = 4;
 
-/// Has the model write a line, and streams it to the session. An interruption cancels the call.
+/// Has the dialect write a line, and streams it to the session. An interruption cancels the call.
 pub(super) async fn stream_answer(
     parts: &ChatParts,
     said: &SessionEvent,
@@ -34,6 +34,7 @@ pub(super) async fn stream_answer(
         said,
         said_at,
         history,
+        covers_next_line: prepared.model().is_some(),
         check_now: Notify::new(),
         shown: Mutex::default(),
         holders: Mutex::default(),
@@ -56,6 +57,8 @@ struct AnswerStreamer<'a> {
     said: &'a SessionEvent,
     said_at: DateTime<Utc>,
     history: &'a SessionHistory,
+    /// True if one answer can cover two lines of the person. Only a model's can: other dialects answer every line.
+    covers_next_line: bool,
     check_now: Notify,
     shown: Mutex<String>,
     /// The processes that hold the session, and when that was looked up.
@@ -130,7 +133,7 @@ impl AnswerStreamer<'_> {
             is_stopped: state.has_stopped(self.said),
             next_line_after: None,
         };
-        if state.lines > seen.lines && !self.history.is_rewritten {
+        if self.covers_next_line && state.lines > seen.lines && !self.history.is_rewritten {
             let new = store
                 .session_lines(session, seen.lines, NEW_LINES_MAX)
                 .await
