@@ -209,11 +209,8 @@ impl Talks {
             .collect())
     }
 
-    pub(crate) async fn line(
-        &self,
-        talk: &StoredTalk,
-        id: MessageId,
-    ) -> PortResult<Option<RoomLine>> {
+    /// One of a talk's lines, whoever heard it.
+    pub async fn line(&self, talk: &StoredTalk, id: MessageId) -> PortResult<Option<RoomLine>> {
         let Some(chat) = &talk.chat else {
             return self.store.room_line(talk.room.id, id).await;
         };

@@ -49,8 +49,9 @@ impl ParlorBuilder {
         self
     }
 
-    /// Lets `speak` find the words in place of the worlds' `[dialects.NAME]`. A line for which it fails is not asked for
-    /// again. When a person speaks of suicide, self-harm or other pain, Parlor's own gentle lines answer instead.
+    /// Lets `speak` find the words in place of the worlds' `[dialects.NAME]`. If it returns an error, panics or takes
+    /// more than five minutes, it is not asked for that line again. When a person speaks of suicide, self-harm or other
+    /// pain, Parlor's own gentle lines answer instead.
     pub fn dialect<F>(
         mut self,
         name: &str,

@@ -40,6 +40,13 @@ pub enum ParlorError {
     /// The store or the bus is unavailable. The call may have taken effect.
     #[error("{0}")]
     Unavailable(String),
+    /// The character's dialect or model has failed. A line that you said is stored: regenerate it to try again.
+    #[error("the character found no words: the log says why")]
+    NoAnswer,
+    /// The talk was deleted, or a chat became a room, before the answer came. A line that you said is stored, so don't
+    /// say it again.
+    #[error("the talk was deleted or became a room before the answer came: read its lines")]
+    Interrupted,
     #[error("this Parlor has stopped: start another one")]
     Stopped,
     /// Any other failure, which repeating the call won't fix.
@@ -58,11 +65,15 @@ impl ParlorError {
             TalkError::ClosedWorld(_) => Self::NotAllowed(text),
             TalkError::TooManyFacts => Self::LimitReached(text),
             TalkError::NoCast => Self::Invalid("name at least one character".to_owned()),
+            TalkError::InvalidLine => {
+                Self::Invalid("a line must not be blank or contain a NUL character".to_owned())
+            }
+            TalkError::LineTooLong { bytes_max } => Self::Invalid(format!(
+                "the line is longer than {bytes_max} bytes: shorten it, or raise limits.message_bytes"
+            )),
             TalkError::UnknownPlace(_)
             | TalkError::NobodyThere
             | TalkError::InvalidOption(_)
-            | TalkError::InvalidLine
-            | TalkError::LineTooLong { .. }
             | TalkError::InvalidFact
             | TalkError::UnknownWitness(_)
             | TalkError::NoWitness(_) => Self::Invalid(text),

@@ -2,15 +2,19 @@
 
 use super::lines::{ParlorLine, SeatView};
 use futures::Stream;
+use parlor_model::room::NamedRoomLine;
+use parlor_model::{AnswerState, Name};
 use parlor_ports::talk::connection::TalkUpdate;
-use parlor_talks::{SubscriptionEvent, TalkSubscription};
+use parlor_talks::{LinePage, StoredTalk, SubscriptionEvent, TalkResult, TalkSubscription, Talks};
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
 
 /// How many events may wait for the program before the talk's own queue begins to fill.
 const QUEUED_MAX: usize = 1_024;
+pub(super) const READ_AT_ONCE: u32 = 200;
 
 /// Something that happens in a talk.
 #[derive(Debug, Clone, PartialEq)]
@@ -20,10 +24,12 @@ pub enum TalkEvent {
     Line(ParlorLine),
     /// An earlier line was edited, regenerated or deleted, and is now this.
     Changed(ParlorLine),
-    /// A character has begun to write.
+    /// A character has begun to write, or begins again. Earlier pieces are void.
     Typing { from: String },
     /// A piece of the line that a character is writing. The whole line follows, and may differ from its pieces.
     Piece { from: String, text: String },
+    /// The character who was writing has stopped without a line: it was interrupted, or its dialect has failed.
+    NoAnswer,
     /// Somebody has come or gone. These are the names of those at the table.
     Presence(Vec<String>),
     /// The last event if the talk was deleted, the person has lost their seat, or a chat has become a room. In the last
@@ -49,6 +55,7 @@ impl TalkEvents {
     pub(super) fn spawn(
         mut subscription: TalkSubscription,
         reader: SeatView,
+        backlog: Option<EventBacklog>,
         shutdown: CancellationToken,
     ) -> Self {
         let (sender, receiver) = mpsc::channel(QUEUED_MAX);
@@ -56,7 +63,7 @@ impl TalkEvents {
             tokio::select! {
                 () = shutdown.cancelled() => {}
                 () = sender.closed() => {}
-                _ = forward(&mut subscription, &reader, &sender) => {}
+                _ = forward(&mut subscription, &reader, backlog, &sender) => {}
             }
             subscription.seat.leave().await;
         });
@@ -72,17 +79,51 @@ impl Stream for TalkEvents {
     }
 }
 
+/// The lines since the last one that the program has. A subscription brings only the latest few hundred of them.
+pub(super) struct EventBacklog {
+    pub(super) talks: Talks,
+    pub(super) talk: StoredTalk,
+    pub(super) reader: Uuid,
+    /// The order of the last line that the program has.
+    pub(super) after: u32,
+}
+
+impl EventBacklog {
+    /// The next of the lines that come before the order `before`.
+    async fn next(&mut self, before: u32) -> TalkResult<Vec<NamedRoomLine>> {
+        let page = LinePage {
+            after: Some(self.after),
+            before: Some(before),
+            limit: READ_AT_ONCE,
+        };
+        let lines = self.talks.lines(&self.talk, self.reader, page).await?;
+        self.after = lines.last().map_or(self.after, |last| last.line.order);
+        Ok(lines)
+    }
+}
+
 async fn forward(
     subscription: &mut TalkSubscription,
     reader: &SeatView,
+    mut backlog: Option<EventBacklog>,
     to: &mpsc::Sender<TalkEvent>,
 ) -> Result<(), mpsc::error::SendError<TalkEvent>> {
     loop {
         let Ok(missed) = subscription.missed().await else {
             return to.send(TalkEvent::FellBehind).await;
         };
-        if missed.is_empty() {
+        let Some(first) = missed.first() else {
             break;
+        };
+
+        while let Some(earlier) = &mut backlog {
+            let Ok(lines) = earlier.next(first.line.order).await else {
+                return to.send(TalkEvent::FellBehind).await;
+            };
+            backlog.take_if(|_| lines.is_empty());
+            for line in &lines {
+                to.send(TalkEvent::Line(reader.show(line))).await?;
+            }
         }
         for line in &missed {
             to.send(TalkEvent::Line(reader.show(line))).await?;
@@ -113,6 +154,14 @@ fn events_of(update: &TalkUpdate, reader: &SeatView) -> Vec<TalkEvent> {
         TalkUpdate::Typing(_, from) => vec![TalkEvent::Typing {
             from: from.to_string(),
         }],
+        TalkUpdate::Status { is_over: true, .. } => vec![TalkEvent::NoAnswer],
+        TalkUpdate::Status {
+            state: AnswerState::Writing,
+            ..
+        } => {
+            let from = reader.partner_in_chat.iter().map(Name::to_string);
+            from.map(|from| TalkEvent::Typing { from }).collect()
+        }
         TalkUpdate::Piece(piece) => vec![TalkEvent::Piece {
             from: piece.from.to_string(),
             text: piece.text.clone(),

@@ -1,6 +1,6 @@
 //! A talk's lines, as the library shows them.
 
-use parlor_model::room::{NamedRoomLine, Room, SeatNumber};
+use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{CrisisHelp, Name};
 use parlor_ports::chat::Visitor;
@@ -30,6 +30,8 @@ pub struct ParlorLine {
     pub is_fallback: bool,
     /// What the character does with it.
     pub actions: Vec<CharacterAction>,
+    /// The ids of the actions of its earlier versions. If you have carried one out, undo it.
+    pub withdrawn_actions: Vec<Uuid>,
     /// Where to get help, if the person has spoken of a danger such as suicide. Show it to them with this line.
     pub help: Option<String>,
 }
@@ -52,6 +54,8 @@ pub(super) struct SeatView {
     seat: SeatNumber,
     /// A chat's lines don't have their person's name.
     name_in_chat: Option<Name>,
+    /// Nor do a chat's status updates name its character.
+    pub(super) partner_in_chat: Option<Name>,
     crisis: Option<Arc<CrisisHelp>>,
 }
 
@@ -61,6 +65,7 @@ impl SeatView {
         Self {
             seat: talk.seat_of(reader.account).unwrap_or_default(),
             name_in_chat: name.map(Name::from),
+            partner_in_chat: talk.is_chat().then(|| talk.name_of(CHARACTER_SEAT)),
             crisis: worlds
                 .get(&talk.world)
                 .and_then(|world| world.crisis.clone()),
@@ -75,9 +80,10 @@ impl SeatView {
             .filter(|_| line.seat == self.seat);
         let help = ShownHelp::with_line(self.crisis.as_deref(), self.seat, line);
 
-        let standing = line.changes.plot.actions();
-        let standing = standing.filter(|action| action.withdrawn_in.is_none());
-        let actions = standing.map(|action| CharacterAction {
+        let all = line.changes.plot.actions();
+        let (standing, withdrawn): (Vec<_>, Vec<_>) =
+            all.partition(|action| action.withdrawn_in.is_none());
+        let actions = standing.into_iter().map(|action| CharacterAction {
             id: action.id.0,
             character: action.character.to_string(),
             name: action.name.clone(),
@@ -96,6 +102,7 @@ impl SeatView {
             is_deleted: line.changes.deleted,
             is_fallback: line.fallback,
             actions: actions.collect(),
+            withdrawn_actions: withdrawn.iter().map(|action| action.id.0).collect(),
             help: help.map(|help| help.text),
         }
     }

@@ -1,13 +1,20 @@
 //! A function of the embedding program, as a dialect.
 
 use async_trait::async_trait;
+use futures::FutureExt;
 use futures::future::BoxFuture;
 use parlor_model::prompt::PromptFactKind;
 use parlor_model::{Character, Prompt};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::{PortError, PortResult};
 use std::collections::HashSet;
+use std::panic::AssertUnwindSafe;
+use std::time::Duration;
+use tokio::time::timeout;
 use uuid::Uuid;
+
+/// After this long a call is cancelled, so that it can't hold up a talk for ever.
+const SPEAKING_MAX: Duration = Duration::from_secs(300);
 
 /// What a dialect knows when it is asked for a line. To test your dialect, build one with [`Self::new`], and set the
 /// fields that it reads.
@@ -26,9 +33,9 @@ pub struct DialectRequest {
     pub talk: Option<Uuid>,
     /// The author's note of the talk; empty if there is none.
     pub note: String,
-    /// What the character knows, most important first. A secret that the listeners have yet to earn is not among them.
+    /// What the character knows, including the talk's narration, most important first. A secret that the listeners have yet to earn is not among them.
     pub facts: Vec<DialectFact>,
-    /// What the character remembers from earlier lines and talks, with what fits the latest line first.
+    /// Earlier lines between the character and the person whom it answers, also from their other talks.
     pub memories: Vec<String>,
 }
 
@@ -115,8 +122,14 @@ where
 {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let request = DialectRequest::of(prompt);
-        let failed = |error| PortError::terminal("the program's own dialect", format!("{error:#}"));
-        (self.0)(request).await.map(Utterance::new).map_err(failed)
+        let speaking = AssertUnwindSafe(async { (self.0)(request).await }).catch_unwind();
+        let why = match timeout(SPEAKING_MAX, speaking).await {
+            Ok(Ok(Ok(text))) => return Ok(Utterance::new(text)),
+            Ok(Ok(Err(error))) => format!("{error:#}"),
+            Ok(Err(_)) => "it panicked".to_owned(),
+            Err(_) => format!("it took more than {} s", SPEAKING_MAX.as_secs()),
+        };
+        Err(PortError::terminal("the program's own dialect", why))
     }
 
     fn needs_memories(&self, _: &Character, _: &str) -> bool {

@@ -1,7 +1,9 @@
 use super::*;
+use futures::{StreamExt, TryStreamExt};
 use std::sync::Arc;
 use std::time::Duration;
 use tempfile::TempDir;
+use tokio::sync::Notify;
 
 const GAME: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/game/keep.toml");
 
@@ -110,6 +112,10 @@ async fn a_guest_hears_neither_the_former_chat_nor_a_whisper() {
         bobs.clone().delete().await,
         Err(ParlorError::NotAllowed(_))
     ));
+    assert!(matches!(
+        bobs.narrate("Ann faints.").await,
+        Err(ParlorError::NotAllowed(_))
+    ));
     talk.delete().await.unwrap();
     let events = rest(events).await;
     let heard = events.iter().filter_map(|event| match event {
@@ -162,6 +168,123 @@ async fn a_dialect_is_told_the_talk_and_the_facts_and_its_character_acts() {
         (&*action.name, &action.arguments["item"]),
         ("sell", &"pie".into())
     );
+
+    let again = chat.regenerate(answers[0].id).await.unwrap();
+    assert_eq!(again[0].withdrawn_actions, [action.id]);
+    assert_ne!(again[0].actions[0].id, action.id);
+}
+
+/// Repeats the latest line, but panics at "Panic!", and never finishes a line that begins with "Wait".
+async fn moody(request: DialectRequest, begun: Arc<Notify>) -> anyhow::Result<String> {
+    let heard = request.heard().unwrap_or_default();
+    assert_ne!(heard, "Panic!");
+    if heard.starts_with("Wait") {
+        begun.notify_one();
+        std::future::pending::<()>().await;
+    }
+    Ok(format!("So: {heard}"))
+}
+
+async fn start_moody(directory: &TempDir) -> (Parlor, Arc<Notify>) {
+    let begun = Arc::new(Notify::new());
+    let signal = begun.clone();
+    let builder = Parlor::builder(directory.path()).world(GAME);
+    let builder = builder.settings("limits.lines_per_minute = 10000");
+    let builder = builder.dialect("voice", move |request| moody(request, signal.clone()));
+    (builder.start().await.unwrap(), begun)
+}
+
+async fn chat_and_room(parlor: &Parlor) -> [TalkHandle; 2] {
+    let ann = parlor.talks().person("1", "Ann").await.unwrap();
+    let chat = ann.begin_chat("keep", "odda", NewTalk::default()).await;
+    let room = ann.begin_room("keep", &["odda"], NewTalk::default()).await;
+    [chat.unwrap(), room.unwrap()]
+}
+
+#[tokio::test]
+async fn a_slow_dialect_is_interrupted_by_an_edit_a_deletion_and_a_stop() {
+    let directory = tempfile::tempdir().unwrap();
+    let (parlor, begun) = start_moody(&directory).await;
+
+    for talk in chat_and_room(&parlor).await {
+        let pending_line = async || {
+            begun.notified().await;
+            talk.lines().await.unwrap().pop().unwrap().id
+        };
+
+        let edit = async { talk.edit_line(pending_line().await, "Rex.").await };
+        let (answers, ()) = tokio::try_join!(talk.say("Wait, Biscuit."), edit).unwrap();
+        assert_eq!(texts(&answers), ["So: Rex."]);
+
+        let delete = async { talk.delete_line(pending_line().await).await };
+        let (answers, ()) = tokio::try_join!(talk.say("Wait, Fido."), delete).unwrap();
+        assert_eq!(answers, []);
+
+        let stop = async {
+            pending_line().await;
+            talk.stop_answers().await
+        };
+        let (answers, ()) = tokio::try_join!(talk.say("Wait."), stop).unwrap();
+        assert_eq!(answers, []);
+
+        let lines = talk.lines().await.unwrap();
+        assert_eq!(texts(&lines), ["Rex.", "So: Rex.", "", "Wait."]);
+    }
+}
+
+#[tokio::test]
+async fn a_dialect_that_panics_fails_only_its_own_line() {
+    let directory = tempfile::tempdir().unwrap();
+    let (parlor, _) = start_moody(&directory).await;
+    let [chat, room] = chat_and_room(&parlor).await;
+
+    assert!(chat.say("Panic!").await.unwrap()[0].is_fallback);
+    assert_eq!(room.say("Panic!").await, Err(ParlorError::NoAnswer));
+    for talk in [chat, room] {
+        assert_eq!(texts(&talk.say("Rex.").await.unwrap()), ["So: Rex."]);
+    }
+}
+
+#[tokio::test]
+async fn events_bring_every_missed_line_however_many_there_are() {
+    let directory = tempfile::tempdir().unwrap();
+    let (parlor, _) = start_moody(&directory).await;
+
+    for talk in chat_and_room(&parlor).await {
+        let first = talk.narrate("It begins.").await.unwrap();
+        let more = (0..520).map(|_| talk.narrate("A crow lands."));
+        let more = futures::stream::iter(more).buffered(8);
+        more.try_collect::<Vec<_>>().await.unwrap();
+
+        let events = talk.events(Some(first)).await.unwrap();
+        let orders = events.filter_map(async |event| match event {
+            TalkEvent::Line(line) => Some(line.order),
+            _ => None,
+        });
+        let orders: Vec<_> = orders.take(520).collect().await;
+        assert_eq!(orders, Vec::from_iter(2..522));
+    }
+}
+
+#[tokio::test]
+async fn a_guest_reads_a_shared_story_and_can_leave() {
+    let directory = tempfile::tempdir().unwrap();
+    let (parlor, _) = start_moody(&directory).await;
+    let [talk, _] = chat_and_room(&parlor).await;
+    talk.say("Rex.").await.unwrap();
+    assert_eq!(talk.members().await.unwrap(), ["Odda", "Ann"]);
+
+    let bob = parlor.talks().person("2", "Bob").await.unwrap();
+    let bobs = bob.accept(&talk.invite().await.unwrap()).await.unwrap();
+    talk.share_story().await.unwrap();
+    assert_eq!(
+        texts(&bobs.lines().await.unwrap()),
+        ["Rex.", "So: Rex."]
+    );
+    assert_eq!(bobs.members().await.unwrap(), ["Odda", "Ann", "Bob"]);
+
+    bobs.leave().await.unwrap();
+    assert_eq!(talk.members().await.unwrap(), ["Odda", "Ann"]);
 }
 
 #[tokio::test]

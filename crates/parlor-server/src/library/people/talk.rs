@@ -1,13 +1,14 @@
 //! One chat or room, for one person.
 
 use super::{LibraryParts, ParlorPerson, new_fact};
+use crate::library::events::{EventBacklog, READ_AT_ONCE};
 use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::room::{RoomLine, TalkChange};
-use parlor_model::{ConversationId, LineEdit, MessageId};
-use parlor_ports::chat::Visitor;
+use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
+use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::retention::UsedThing;
-use parlor_ports::rooms::{LastLine, SentRoomLine};
+use parlor_ports::rooms::{LastLine, RoomCommand, RoomError, SentRoomLine};
 use parlor_ports::talk::command::TalkCommand;
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_talks::{
@@ -17,8 +18,6 @@ use parlor_talks::{
 use std::sync::Arc;
 use tokio::time::timeout;
 use uuid::Uuid;
-
-const READ_AT_ONCE: u32 = 200;
 
 /// A chat or a room, as one person takes part in it. It stays valid when a chat becomes a room. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -80,7 +79,8 @@ impl TalkHandle {
         self.ask(parts, visitor, SeatRequest::Line(line)).await
     }
 
-    /// Has a character write another version of this line, and returns it.
+    /// Has a character write another version of its line, and returns that as the only item. For a line of the person,
+    /// its answer is written again.
     pub async fn regenerate(&self, line: Uuid) -> Result<Vec<ParlorLine>, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let command = TalkCommand::Regenerate(MessageId(line));
@@ -149,6 +149,10 @@ impl TalkHandle {
     pub async fn events(&self, after: Option<Uuid>) -> Result<TalkEvents, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let id = self.id;
+        let backlog = match after {
+            Some(line) => Some(self.backlog_after(&parts, MessageId(line)).await?),
+            None => None,
+        };
         let after = after.map(|line| LastLine::Id(MessageId(line)));
 
         // On a task of its own, so that a cancelled call doesn't leak a subscription.
@@ -161,16 +165,38 @@ impl TalkHandle {
             Ok(TalkEvents::spawn(
                 subscription,
                 reader,
+                backlog,
                 parts.shutdown.clone(),
             ))
         });
         subscribing.await.map_err(|_| ParlorError::Stopped)?
     }
 
-    /// Makes something happen in this talk alone, which all its characters witness. Returns the id of its line.
+    async fn backlog_after(
+        &self,
+        parts: &LibraryParts,
+        id: MessageId,
+    ) -> Result<EventBacklog, ParlorError> {
+        let talk = self.stored(parts).await?;
+        let line = parts.talks.line(&talk, id).await.map_err(ParlorError::of)?;
+        let line = line.ok_or_else(|| ParlorError::of(ChatError::UnknownLine(id)))?;
+        Ok(EventBacklog {
+            talks: parts.talks.clone(),
+            talk,
+            reader: self.person.account,
+            after: line.order,
+        })
+    }
+
+    /// Makes something happen in this talk alone, which all its characters witness. The person must own the talk. Returns
+    /// the id of its line.
     pub async fn narrate(&self, text: &str) -> Result<Uuid, ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let talk = self.stored(&parts).await?;
+        if talk.room.owner != visitor.account {
+            return Err(ParlorError::of(RoomError::NotOwner));
+        }
+
         let world = parts.talks.world(talk.room.world.as_str());
         let world = world.map_err(ParlorError::of)?;
         let fact = new_fact(&parts, CastView::of(&visitor), &world, text, &[]).await?;
@@ -227,6 +253,15 @@ impl TalkHandle {
         .await
     }
 
+    /// Lets those who join a former chat know what was said in it, and its note.
+    pub async fn share_story(&self) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            shares_story: Some(true),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
     async fn change(&self, change: TalkChange) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
         let changed = parts.talks.change(visitor.account, self.id.into(), change);
@@ -249,6 +284,38 @@ impl TalkHandle {
         brought.await.map(drop).map_err(ParlorError::of)
     }
 
+    /// The names of the people and characters who have a seat in it, whether or not they are present.
+    pub async fn members(&self) -> Result<Vec<String>, ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let room = self.stored(&parts).await?.room;
+        let own_name = visitor.name.filter(|_| room.is_chat());
+
+        let members = room.members.iter().filter(|member| member.has_seat());
+        let names = members.map(|member| match &own_name {
+            Some(name) if member.is_person() => name.clone(),
+            _ => member.name.to_string(),
+        });
+        Ok(names.collect())
+    }
+
+    /// Gives up the person's seat in a room.
+    pub async fn leave(self) -> Result<(), ParlorError> {
+        let (parts, visitor) = self.begin_call().await?;
+        let room = self.stored(&parts).await?.room;
+        let Some(seat) = room.seat_of(visitor.account).filter(|_| !room.is_chat()) else {
+            return Err(ParlorError::Invalid(
+                "a chat can't be left: delete it".to_owned(),
+            ));
+        };
+
+        let command = RoomCommand::Remove(seat);
+        let left = parts
+            .talks
+            .rearrange(visitor.account, self.id, command)
+            .await;
+        left.map(drop).map_err(ParlorError::of)
+    }
+
     /// Permanently deletes the talk, which the person must own.
     pub async fn delete(self) -> Result<(), ParlorError> {
         let (parts, visitor) = self.begin_call().await?;
@@ -269,9 +336,7 @@ async fn wait_for(
     while !awaited.is_over {
         match timeout(AwaitedAnswer::LOOK_EVERY, subscription.next()).await {
             Ok(SubscriptionEvent::Update(TalkUpdate::Gone) | SubscriptionEvent::FellBehind) => {
-                let why =
-                    "the talk was deleted or became a room before the answer came: read its lines";
-                return Err(ParlorError::Unavailable(why.to_owned()));
+                return Err(ParlorError::Interrupted);
             }
             Ok(SubscriptionEvent::Update(update)) => {
                 subscription.track(&mut awaited, Some(&update)).await;
@@ -279,6 +344,23 @@ async fn wait_for(
             Ok(SubscriptionEvent::ConfirmDue) => subscription.confirm().await,
             Err(_) => subscription.track(&mut awaited, None).await,
         }
+    }
+
+    // A room may have dropped the turn before the update with the reason was read.
+    let mut state = awaited.state;
+    while let Some(update) = subscription.waiting() {
+        if let TalkUpdate::Status { state: latest, .. } = update {
+            state = Some(latest);
+        }
+    }
+    let has_failed = state.is_some_and(|state| {
+        !matches!(
+            state,
+            AnswerState::Writing | AnswerState::Slow | AnswerState::Stopped
+        )
+    });
+    if has_failed && awaited.answers.is_empty() {
+        return Err(ParlorError::NoAnswer);
     }
     Ok(awaited)
 }
