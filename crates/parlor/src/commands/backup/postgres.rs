@@ -136,7 +136,21 @@ pub(super) async fn output_of(mut command: Command) -> anyhow::Result<String> {
 /// Splits an address into the address without its password, and the password.
 fn without_password(store: &str) -> (String, Option<String>) {
     let (address, password) = split_password(store).unzip();
-    (address.unwrap_or_else(|| store.to_owned()), password)
+    let address = address.unwrap_or_else(|| store.to_owned());
+    let Some((base, query)) = address.split_once('?') else {
+        return (address, password);
+    };
+
+    // A password among the parameters overrides the one before the host.
+    let (passwords, others): (Vec<_>, Vec<_>) = query
+        .split('&')
+        .partition(|one| one.starts_with("password="));
+    let parameter = passwords
+        .last()
+        .and_then(|one| one.strip_prefix("password="));
+    let address = format!("{base}?{}", others.join("&"));
+    let address = address.trim_end_matches('?').to_owned();
+    (address, parameter.map(unescape).or(password))
 }
 
 fn split_password(store: &str) -> Option<(String, String)> {
@@ -176,5 +190,10 @@ mod tests {
         assert_eq!(address, "postgres://a@h:1/d?sslmode=require");
         assert_eq!(password.as_deref(), Some("p@ss%"));
         assert_eq!(without_password("postgres://h/d").1, None);
+
+        let (address, password) =
+            without_password("postgres://a:x@h/d?password=p%40ss&sslmode=require");
+        assert_eq!(address, "postgres://a@h/d?sslmode=require");
+        assert_eq!(password.as_deref(), Some("p@ss"));
     }
 }
