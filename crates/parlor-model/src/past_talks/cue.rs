@@ -1,4 +1,4 @@
-//! What brings lines to mind.
+//! The cue for recall: the words and the meaning of what was just said.
 
 use super::passages::passages;
 use super::terms::{Term, distinct_terms};
@@ -7,7 +7,8 @@ use crate::name::Name;
 use crate::words::{self, is_filler};
 use std::collections::HashSet;
 
-/// Of a longer text, the last words count: a post ends with what it wants answered.
+/// Only this many terms from the end of a text are used, because a long post usually ends with what
+/// it wants answered.
 const TERMS_MAX: usize = 96;
 
 /// What was just said.
@@ -15,23 +16,25 @@ const TERMS_MAX: usize = 96;
 pub struct RecallCue {
     pub(super) terms: Vec<Term>,
     words: HashSet<String>,
-    /// What an embedding model makes of it, if one was asked.
+    /// The embedding of the text, if an embedding model was called.
     pub meaning: Option<Embedding>,
 }
 
 impl RecallCue {
-    /// The names of those present remind of nothing: they are said all the time.
+    /// Ignores the names of those present, which occur too often to identify a line.
     pub fn new(said: &str, present: &[Name]) -> Self {
         let names: Vec<_> = present.iter().flat_map(|name| words::query(name)).collect();
         let words: Vec<_> = passages(said).flat_map(words::query).collect();
         let last_first = words.iter().rev();
         let informative = last_first.filter(|word| !is_filler(word) && !names.contains(word));
+
         let mut terms: Vec<_> = informative
             .take(TERMS_MAX)
             .map(|word| Term::of(word))
             .collect();
         terms.sort_unstable();
         terms.dedup();
+
         Self {
             terms,
             words: words.into_iter().collect(),
@@ -39,13 +42,13 @@ impl RecallCue {
         }
     }
 
-    /// True if the text has one of its words, in any form.
+    /// Returns true if `text` contains one of the cue's words, in any inflection.
     pub fn is_in(&self, text: &str) -> bool {
         let is_asked = |term: &Term| self.terms.iter().any(|asked| asked.root == term.root);
         distinct_terms(text).iter().any(is_asked)
     }
 
-    /// True if it has a part of this name.
+    /// Returns true if the cue contains any part of `name`.
     pub fn mentions(&self, name: &str) -> bool {
         let mut parts = words::query(name).into_iter();
         parts.any(|part| !is_filler(&part) && self.words.contains(&part))

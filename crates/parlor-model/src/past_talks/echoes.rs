@@ -1,7 +1,8 @@
 //! Finds the answers that drew on lines that are taken back.
 //!
-//! A model's prompt may hold a person's whole history, so having been in the prompt says too little: one deleted line
-//! would cost every later answer. An answer counts if it replies to the line, or repeats words that the line introduced.
+//! A model's prompt may contain a person's whole history. If every answer whose prompt contained
+//! the line counted, deleting one line would withhold all later answers. So an answer counts only
+//! if it replies to the line, or repeats words that the line introduced.
 
 use super::index::{IndexedLine, LineIndex};
 use super::taken_back::{TakenBack, TakenBackLine, WordRarity};
@@ -39,7 +40,8 @@ struct IntroducedWord<'a> {
     term: Term,
     source: &'a EchoSource,
     rarity: WordRarity,
-    /// When a person first said it again in a line that stays. Later answers may have it from there.
+    /// When a person first used the word again in a line that is kept. Later answers may have taken
+    /// it from that line.
     said_again_at: Option<DateTime<Utc>>,
 }
 
@@ -66,9 +68,9 @@ impl IntroducedWord<'_> {
 pub struct EchoSearch<'a> {
     pub indexes: &'a [&'a LineIndex],
     pub taken_back: &'a TakenBack,
-    /// The names that are in the prompts anyway.
+    /// The names that appear in the prompts regardless of what was said.
     pub names: &'a [Name],
-    /// True for a line that has left the prompts already.
+    /// Returns true for a line that is already excluded from prompts.
     pub is_gone: &'a dyn Fn(&RoomLine) -> bool,
 }
 

@@ -1,4 +1,4 @@
-//! The lines of some talks, found by their words, their time and their meaning.
+//! An index of the lines of several talks, searchable by words, time and meaning.
 
 use super::passages::passages;
 use super::subjects::{LineTraits, SUBJECTS};
@@ -14,23 +14,24 @@ use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
 use std::sync::{Arc, OnceLock};
 
-/// A sitting is a stretch of a talk without a longer pause than this, and with at most this many lines.
+/// A sitting is a run of lines in one talk. It ends at a pause of this length, or after this many
+/// lines.
 const SITTING_PAUSE: TimeDelta = TimeDelta::hours(3);
 const SITTING_LINES_MAX: u32 = 40;
-/// How many of a line's rarest words tell how much is new in it.
+/// How many of a line's rarest words determine its novelty.
 const RAREST_WORDS: usize = 4;
-/// What a line takes in memory besides its text, terms and embeddings; and what a talk takes.
+/// The estimated memory use of a line (without its text, terms and embeddings) and of a talk.
 const LINE_BYTES: usize = 400;
 const TALK_BYTES: usize = 400;
 
-/// Where a line is in its index. Never reused.
+/// A line's position in its index. Slots are never reused.
 pub(super) type Slot = u32;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Posting {
     pub(super) slot: Slot,
     pub(super) stem: u16,
-    /// How often the line has the stem.
+    /// How often the stem occurs in the line.
     pub(super) count: u16,
 }
 
@@ -38,20 +39,23 @@ pub(super) struct Posting {
 pub struct IndexedLine {
     pub line: RoomLine,
     pub key: LineKey,
-    /// For a character's line: the person's line that it answers, or the first that was passed on.
+    /// For a character's line, the person's line that it answers. For gossip, the line that was
+    /// originally passed on.
     pub origin: Option<LineOrigin>,
-    /// It speaks of suicide or self-harm.
+    /// Whether the line mentions suicide or self-harm.
     is_painful: bool,
     /// False if it is painful, answers a painful line, has no words or was a fallback.
     pub(super) is_recallable: bool,
     pub(super) talk: usize,
-    /// Its place in [`IndexedTalk::slots`], and that of the first line of its sitting.
+    /// The line's position in [`IndexedTalk::slots`], and the position of the first line of its
+    /// sitting.
     pub(super) place: u32,
     pub(super) sitting: u32,
     pub(super) traits: LineTraits,
-    /// How rare its words were when it was said. Later lines don't change it, so prompts keep their beginning.
+    /// How rare the line's words were when it was said. Later lines don't change this, so that the
+    /// start of a prompt stays the same.
     pub(super) novelty: f32,
-    /// For [`PainfulQuotes::are_in`].
+    /// A cache for [`PainfulQuotes::are_in`].
     pub(super) word_runs: OnceLock<Vec<u64>>,
     /// Computed when the line is first recalled, since it is often recalled again for the next answers.
     terms: OnceLock<Box<LineTerms>>,
@@ -61,7 +65,7 @@ pub struct IndexedLine {
 #[derive(Debug, Clone)]
 pub(super) struct LineTerms {
     pub(super) all: Vec<Term>,
-    /// Those of each passage. Empty if there is only one passage.
+    /// The terms of each passage. Empty if there is only one passage.
     pub(super) by_passage: Vec<Vec<Term>>,
 }
 
@@ -88,7 +92,7 @@ pub struct IndexedTalk {
     pub id: ConversationId,
     /// The talks that it descends from.
     pub branched_from: Vec<ConversationId>,
-    /// The first line of a person. A branch has the same.
+    /// The first line that a person said. A branch shares it with its source.
     pub first_said: Option<LineKey>,
     /// Its lines, oldest first.
     pub(super) slots: Vec<Slot>,
@@ -100,30 +104,30 @@ pub struct LineIndex {
     lines: Vec<Option<Arc<IndexedLine>>>,
     /// How many terms each line has.
     pub(super) lengths: Vec<u16>,
-    /// Those of each line's passages; `None` if they are not known.
+    /// The embeddings of each line's passages, or `None` if they are not known.
     pub(super) embeddings: Vec<Option<Arc<[Embedding]>>>,
-    /// By root, in the order of the slots.
+    /// The postings of each root, sorted by slot.
     postings: HashMap<u64, Vec<Posting>>,
     pub(super) talks: Vec<IndexedTalk>,
     talk_numbers: HashMap<ConversationId, usize>,
     /// The recallable lines, oldest first.
     pub(super) by_time: Vec<(DateTime<Utc>, Slot)>,
-    /// For each subject, the lines that may change it; and those that may change anything.
+    /// The lines that may report a change: first by subject, then all of them.
     pub(super) changes_of: [Vec<Slot>; SUBJECTS.len()],
     pub(super) changes: Vec<Slot>,
     pub(super) quotes: PainfulQuotes,
-    /// The terms of all lines together.
+    /// The total number of terms in all lines.
     pub(super) length: usize,
     bytes: usize,
 }
 
 impl LineIndex {
-    /// About how much memory it takes.
+    /// Returns an estimate of the index's memory use.
     pub fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// How many lines it has ever had.
+    /// Returns the number of lines ever added, including those that were removed.
     pub fn slots_used(&self) -> usize {
         self.lines.len()
     }
@@ -132,7 +136,7 @@ impl LineIndex {
         &self.talks
     }
 
-    /// The lines of a talk, oldest first, also those that may not be recalled.
+    /// Returns the lines of a talk, oldest first, including those that may not be recalled.
     pub fn lines_of(&self, talk: ConversationId) -> impl Iterator<Item = &IndexedLine> {
         let slots = self.talk(talk).into_iter().flat_map(|talk| &talk.slots);
         slots.filter_map(|slot| self.line(*slot))
@@ -152,7 +156,7 @@ impl LineIndex {
         self.postings.get(&term.root).map_or(&[], Vec::as_slice)
     }
 
-    /// Makes a talk known, with no lines if it is new.
+    /// Adds a talk without lines, unless it is already indexed.
     pub fn add_talk(&mut self, id: ConversationId, branched_from: &[ConversationId]) {
         if self.talk(id).is_none() {
             self.talk_numbers.insert(id, self.talks.len());
@@ -167,7 +171,7 @@ impl LineIndex {
         }
     }
 
-    /// Adds lines behind those that their talks have. Lines of unknown talks are left out.
+    /// Appends lines to their talks. Lines of unknown talks are ignored.
     pub fn append(
         &mut self,
         phrases: &CrisisHelp,
@@ -180,6 +184,7 @@ impl LineIndex {
                 self.push(phrases, &mut known_terms, talk, line);
             }
         }
+
         if !self.by_time[sorted..].is_sorted() {
             self.by_time.sort();
         }
@@ -202,6 +207,7 @@ impl LineIndex {
             line.at - last.line.at < SITTING_PAUSE && place - last.sitting < SITTING_LINES_MAX
         });
         let sitting = same_sitting.map_or(place, |last| last.sitting);
+
         let is_painful = tells_of_crisis(phrases, &line);
         self.withhold_earlier_parts(talk, &line);
         let origin = match line.passes_on {
@@ -211,6 +217,7 @@ impl LineIndex {
         let is_plain =
             self.note(talk, &line, is_painful) && (line.passes_on.is_none() || origin.is_some());
         let is_recallable = is_plain && !line.fallback && !line.text.is_empty();
+
         let words = if is_recallable {
             folded_words(&line.text)
         } else {
@@ -218,7 +225,8 @@ impl LineIndex {
         };
         let terms = known_terms.terms(&words);
         let traits = LineTraits::of(&line.text, &words);
-        let novelty = self.post(slot, &terms);
+        let novelty = self.add_postings(slot, &terms);
+
         if is_recallable {
             self.by_time.push((line.at, slot));
         }
@@ -228,6 +236,7 @@ impl LineIndex {
             let changed = subjects.filter(|(bit, _)| traits.changes & 1 << bit != 0);
             changed.for_each(|(_, slots)| slots.push(slot));
         }
+
         let length = u16::try_from(terms.len()).unwrap_or(u16::MAX);
         self.length += usize::from(length);
         self.bytes += LINE_BYTES + line.text.len() + terms.len() * size_of::<Posting>();
@@ -250,7 +259,8 @@ impl LineIndex {
         })));
     }
 
-    /// Where `last` ends a sentence about a crisis, its beginning and all since then are not recalled either.
+    /// If `last` completes a sentence about a crisis that spans several lines, excludes the
+    /// sentence's first line and everything after it from recall.
     fn withhold_earlier_parts(&mut self, talk: usize, last: &RoomLine) {
         let mut parts = last.crisis_care().map_or(0, |care| care.parts);
         for slot in self.talks[talk].slots.iter().rev() {
@@ -262,7 +272,8 @@ impl LineIndex {
         }
     }
 
-    /// `None` if the gossip goes back to a line that is gone or painful: its own words need not show that.
+    /// Returns `None` if the gossip derives from a line that is deleted or painful, which the
+    /// gossip's own words may not reveal.
     fn origin_of_gossip(&self, talk: usize, passed_on: MessageId) -> Option<LineOrigin> {
         let mut earlier = self.talks[talk]
             .slots
@@ -277,7 +288,7 @@ impl LineIndex {
         }
     }
 
-    /// Takes note of the next line of a talk. Returns false if pain keeps it from being recalled.
+    /// Records the next line of a talk. Returns false if a crisis excludes it from recall.
     fn note(&mut self, talk: usize, line: &RoomLine, is_painful: bool) -> bool {
         let talk = &mut self.talks[talk];
         if line.role == SpeakerRole::User && !line.changes.deleted {
@@ -289,8 +300,8 @@ impl LineIndex {
         talk.so_far.note(line, is_painful)
     }
 
-    /// Returns the novelty of the terms.
-    fn post(&mut self, slot: Slot, terms: &[Term]) -> f32 {
+    /// Adds the postings of a line, and returns the novelty of its terms.
+    fn add_postings(&mut self, slot: Slot, terms: &[Term]) -> f32 {
         let mut earlier = Vec::new();
         for same in terms.chunk_by(Term::eq) {
             let postings = self.postings.entry(same[0].root).or_default();
@@ -301,6 +312,7 @@ impl LineIndex {
                 count: u16::try_from(same.len()).unwrap_or(u16::MAX),
             });
         }
+
         earlier.sort_unstable();
         let rarest = earlier.into_iter().take(RAREST_WORDS);
         rarest
@@ -308,8 +320,9 @@ impl LineIndex {
             .sum()
     }
 
-    /// Drops the lines of a talk from the first one that `lines` don't have as it is, and leaves in `lines` those
-    /// that are to be appended then. So a new version of the last answer costs one line, not the whole talk.
+    /// Removes a talk's indexed lines, starting at the first that differs from `lines`, and leaves
+    /// in `lines` only those that must now be appended. A new version of the last answer therefore
+    /// reindexes one line, not the whole talk.
     pub fn drop_changed(&mut self, talk: ConversationId, lines: &mut Vec<RoomLine>) {
         let Some(&number) = self.talk_numbers.get(&talk) else {
             return;
@@ -319,6 +332,7 @@ impl LineIndex {
             .take_while(|(known, line)| known.line == **line)
             .count();
         lines.drain(..kept);
+
         let dropped = self.talks[number].slots.split_off(kept);
         for slot in &dropped {
             self.remove(*slot);
@@ -342,13 +356,15 @@ impl LineIndex {
         }
     }
 
-    /// What quotes a painful line stays out of mind when that line is gone.
+    /// Leaves `quotes` unchanged, so that lines which quote a painful line stay excluded after it
+    /// is removed.
     fn remove(&mut self, slot: Slot) {
         let Some(gone) = self.lines[slot as usize].take() else {
             return;
         };
         self.length -= usize::from(std::mem::take(&mut self.lengths[slot as usize]));
         self.embeddings[slot as usize] = None;
+
         for term in &gone.terms().all {
             if let Some(postings) = self.postings.get_mut(&term.root) {
                 let from = postings.partition_point(|posting| posting.slot < slot);
@@ -361,7 +377,8 @@ impl LineIndex {
         }
     }
 
-    /// Of the latest `lines_max` recallable lines, those whose embeddings are not known: each with its talk and order.
+    /// Returns the talk and order of each line without embeddings, among the latest `lines_max`
+    /// recallable lines.
     pub fn without_embeddings(&self, lines_max: usize) -> Vec<(ConversationId, u32)> {
         let latest = self.by_time.iter().rev().take(lines_max);
         let lacking = latest.filter(|(_, slot)| self.embeddings[*slot as usize].is_none());
@@ -371,7 +388,7 @@ impl LineIndex {
             .collect()
     }
 
-    /// Gives a line the embeddings of its passages.
+    /// Stores the embeddings of a line's passages.
     pub fn set_embeddings(&mut self, talk: ConversationId, order: u32, embeddings: Vec<Embedding>) {
         let slots = self.talk(talk).map_or(&[][..], |talk| &talk.slots);
         let order_at = |slot: &Slot| self.line(*slot).map(|one| one.line.order);
@@ -384,7 +401,7 @@ impl LineIndex {
         }
     }
 
-    /// For another model.
+    /// Discards all embeddings, for when the embedding model changes.
     pub fn drop_embeddings(&mut self) {
         self.embeddings.fill(None);
     }

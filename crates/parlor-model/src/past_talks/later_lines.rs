@@ -1,5 +1,5 @@
-//! A recalled line brings along what its speaker said later on the same subject, so that an old fact doesn't pass for
-//! the present one.
+//! Adds to a recalled line what its speaker later said on the same subject, so that an outdated
+//! fact is not mistaken for the current one.
 
 use super::index::Slot;
 use super::past::{FoundLine, Past};
@@ -7,21 +7,24 @@ use super::ranking::closest;
 use crate::conversation::SpeakerRole;
 use foldhash::{HashMap, HashSet};
 
-/// The first lines of a list are followed by any link. For the others there must be a word of change.
+/// For this many top-ranked lines, every kind of link is followed. For the rest, the later line
+/// must contain a word that signals a change, such as "moved".
 const CLOSELY_FOLLOWED: usize = 4;
-/// After those, lines are followed while the later ones have taken at most 1/n of the bytes.
+/// For lower-ranked lines, links by words are followed only while later lines make up at most 1/n
+/// of the bytes.
 const LATER_SHARE: usize = 4;
-/// A word links two lines if at most this many have it, or one in `LINK_SHARE`.
+/// A word links two lines if it occurs in at most this many lines, or in at most one line in
+/// `LINK_SHARE`.
 const LINK_LINES: usize = 8;
 const LINK_SHARE: usize = 100;
-/// How many of the latest lines with a word, a subject or a change are looked at.
+/// How many of the latest lines with a given word, subject or change are examined.
 const LOOKED_AT_MAX: usize = 200;
-/// What a word of change makes of a link.
+/// The weight of a link to a line that signals a change.
 const CHANGE_WEIGHT: f32 = 3.0;
 
 impl<'a> Past<'a> {
-    /// The lines in their order, each behind those that it brings along: cut anywhere, the list has the later line if
-    /// it has the earlier.
+    /// Returns the lines in order, each preceded by the later lines that may update it. Wherever
+    /// the list is truncated, it never contains an earlier line without its update.
     pub fn with_later_lines(
         &self,
         lines: Vec<FoundLine<'a>>,
@@ -29,13 +32,14 @@ impl<'a> Past<'a> {
         let mut seen = HashSet::default();
         let mut bytes = 0;
         let mut later_bytes = 0;
+
         lines
             .into_iter()
             .enumerate()
             .flat_map(move |(rank, found)| {
                 let mut group = Vec::new();
                 if found.indexed.traits.is_request {
-                    // It states nothing that could change.
+                    // A request states nothing that could change.
                 } else if rank < CLOSELY_FOLLOWED {
                     group.extend(self.later_on_subject(found));
                     group.extend(self.later_by_words(found, false));
@@ -46,6 +50,7 @@ impl<'a> Past<'a> {
                         group.extend(self.later_by_words(found, true));
                     }
                 }
+
                 group.retain(|later| seen.insert(later.indexed.key));
                 later_bytes += group
                     .iter()
@@ -60,7 +65,8 @@ impl<'a> Past<'a> {
             })
     }
 
-    /// Of the latest of these slots, the statements that the same speaker made after `found`.
+    /// Returns the statements that the same speaker made after `found`, among the latest of
+    /// `slots`.
     fn later<'s>(
         &'s self,
         found: FoundLine<'a>,
@@ -77,6 +83,7 @@ impl<'a> Past<'a> {
             let is_statement = !other.indexed.traits.is_request;
             line.role == said.role && is_same_speaker && line.at > said.at && is_statement
         };
+
         let latest = slots.rev().take(LOOKED_AT_MAX);
         let later = latest
             .filter_map(move |slot| self.line(source, slot))
@@ -84,11 +91,12 @@ impl<'a> Past<'a> {
         later.filter_map(move |other| self.recallable(source, other.slot))
     }
 
-    /// For each subject of the line, the latest that may change it.
+    /// Returns, for each subject of `found`, the latest line that may report a change to it.
     fn later_on_subject(&self, found: FoundLine<'a>) -> Vec<FoundLine<'a>> {
         let traits = found.indexed.traits;
         let subjects =
             (0..u8::BITS as usize).filter(|bit| (traits.about | traits.changes) & 1 << bit != 0);
+
         let latest = subjects.filter_map(|subject| {
             let sources = self.indexes.iter().enumerate();
             let latest = sources.filter_map(|(source, index)| {
@@ -100,7 +108,7 @@ impl<'a> Past<'a> {
         latest.collect()
     }
 
-    /// The later line that shares the rarest words with it.
+    /// Returns the later line that shares the rarest words with `found`.
     fn later_by_words(&self, found: FoundLine<'a>, needs_change: bool) -> Option<FoundLine<'a>> {
         let lines_max = LINK_LINES.max(self.line_count() / LINK_SHARE);
         let mut links: HashMap<_, (f32, FoundLine<'a>)> = HashMap::default();
@@ -130,7 +138,7 @@ impl<'a> Past<'a> {
         strongest(links.into_values())
     }
 
-    /// Of the later lines with a word of change, the one that is most like it.
+    /// Returns the later line that signals a change and is closest in meaning to `found`.
     fn later_by_meaning(&self, found: FoundLine<'a>) -> Option<FoundLine<'a>> {
         let embeddings =
             |one: FoundLine<'_>| self.indexes[one.source].embeddings[one.slot as usize].as_deref();
@@ -142,7 +150,7 @@ impl<'a> Past<'a> {
     }
 }
 
-/// Of equal ones the latest.
+/// Returns the line with the highest score. The latest line wins a tie.
 fn strongest<'a>(links: impl Iterator<Item = (f32, FoundLine<'a>)>) -> Option<FoundLine<'a>> {
     let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
     let best = links.max_by(|one, other| {

@@ -1,9 +1,9 @@
-//! What comes to a character's mind from its talks with people. Pure: the caller reads the lines, and says which of
-//! them may be recalled.
+//! Selects what a character recalls from its talks with people. This module does no I/O: the caller
+//! reads the lines and decides which of them may be recalled.
 //!
 //! ```text
 //! lines ─▶ LineIndex ─▶ Past ─┬─▶ relevant: by words (BM25) and by meaning, each with the later lines on its subject
-//!                        ▲    ├─▶ disclosures: what a person has told of themselves
+//!                        ▲    ├─▶ disclosures: what a person has said about themselves
 //!           who may hear what └─▶ latest
 //! ```
 

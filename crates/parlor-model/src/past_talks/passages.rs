@@ -7,7 +7,8 @@ use unicode_segmentation::UnicodeSegmentation;
 /// A passage fits the smallest embedding models, in any script.
 pub(super) const PASSAGE_BYTES_MAX: usize = 600;
 
-/// The text in pieces that end with a sentence where they can. Joined, they are the text.
+/// Splits a text into passages, at the end of a sentence where possible. Concatenating them gives
+/// the original text.
 pub fn passages(text: &str) -> impl Iterator<Item = &str> {
     let mut rest = text;
     std::iter::from_fn(move || {
@@ -21,6 +22,7 @@ fn end_of_passage(text: &str) -> usize {
     if text.len() <= PASSAGE_BYTES_MAX {
         return text.len();
     }
+
     let most = &text[..text.floor_char_boundary(PASSAGE_BYTES_MAX)];
     let is_late = |end: &usize| *end > PASSAGE_BYTES_MAX / 3;
     let last_sentence = most.split_sentence_bound_indices().last();
@@ -45,13 +47,14 @@ pub(super) fn excerpt(text: &str, numbers: &[usize]) -> String {
     excerpt.trim_end().to_owned()
 }
 
-/// A passage without the names of those who talk. To an embedding model, all lines that address somebody by name
-/// look alike.
+/// Removes the speakers' names from a passage. Otherwise an embedding model would rate all lines
+/// that address somebody by name as similar.
 pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
     let names: Vec<_> = names.iter().flat_map(|name| words::query(name)).collect();
     let is_name = |word: &words::Word| {
         names.contains(&word.text) && passage[word.start..].starts_with(char::is_uppercase)
     };
+
     let mut text = String::new();
     let mut from = 0;
     for word in words::words(passage).into_iter().filter(is_name) {
@@ -59,6 +62,7 @@ pub fn text_to_embed(passage: &str, names: &[Name]) -> String {
         from = word.end;
     }
     text.push_str(&passage[from..]);
+
     let has_words = text.contains(char::is_alphanumeric);
     if has_words { text } else { passage.to_owned() }
 }

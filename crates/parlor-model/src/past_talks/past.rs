@@ -8,10 +8,11 @@ use chrono::{DateTime, Utc};
 use std::collections::{BinaryHeap, HashSet};
 use uuid::Uuid;
 
-/// What a line in the first person counts among disclosures, beside another.
+/// The weight of a line in the first person when disclosures are ranked. Other statements have a
+/// weight of 1.
 const PERSONAL_WEIGHT: f32 = 3.0;
 
-/// The caller's rules.
+/// The caller's rules for which lines may be recalled.
 pub trait RecallScope {
     /// True if the character has witnessed the line, and everybody who now listens may hear it.
     fn may_recall(&self, found: FoundLine<'_>) -> bool;
@@ -24,7 +25,7 @@ pub trait RecallScope {
 
 #[derive(Debug, Clone, Copy)]
 pub struct FoundLine<'a> {
-    /// Which of the past's indexes has it.
+    /// The position of the line's index among those being searched.
     pub source: usize,
     pub talk: &'a IndexedTalk,
     pub indexed: &'a IndexedLine,
@@ -32,7 +33,7 @@ pub struct FoundLine<'a> {
 }
 
 impl FoundLine<'_> {
-    /// Its beginning, if it is long.
+    /// Returns the line's text, shortened to its first passage if it is long.
     pub fn first_passage(&self) -> String {
         excerpt(&self.indexed.line.text, &[0])
     }
@@ -43,7 +44,7 @@ impl FoundLine<'_> {
         line.role == SpeakerRole::User && line.account == Some(person)
     }
 
-    /// How much it tells of its speaker.
+    /// Scores how much the line reveals about its speaker.
     fn disclosure(&self) -> f32 {
         let IndexedLine {
             traits, novelty, ..
@@ -79,7 +80,8 @@ impl<'a> Past<'a> {
         })
     }
 
-    /// Every line that leaves this module passes here.
+    /// Returns the line if it may be recalled. Every line that this module returns goes through
+    /// this check.
     pub(super) fn recallable(&self, source: usize, slot: Slot) -> Option<FoundLine<'a>> {
         let found = self.line(source, slot)?;
         let line = &found.indexed.line;
@@ -92,13 +94,14 @@ impl<'a> Past<'a> {
         (is_recallable && !quotes_pain()).then_some(found)
     }
 
-    /// All lines, the latest first. Of a line and its copies there is one.
+    /// Returns all recallable lines, newest first. A line that has copies is returned once.
     pub fn latest(&self) -> impl Iterator<Item = FoundLine<'a>> + use<'a, '_> {
         let before = |source: usize, end: usize| {
             let place = end.checked_sub(1)?;
             let (at, slot) = self.indexes[source].by_time[place];
             Some((at, source, place, slot))
         };
+
         let sources = self.indexes.iter().enumerate();
         let lasts = sources.filter_map(|(source, index)| before(source, index.by_time.len()));
         let mut heads: BinaryHeap<_> = lasts.collect();
@@ -107,12 +110,13 @@ impl<'a> Past<'a> {
             heads.extend(before(source, place));
             Some((source, slot))
         });
+
         let mut seen = foldhash::HashSet::default();
         let found = merged.filter_map(|(source, slot)| self.recallable(source, slot));
         found.filter(move |found| seen.insert(found.indexed.key))
     }
 
-    /// The line with this key. Its time makes that quick.
+    /// Finds the line with this key, using its time for a binary search.
     pub fn find_at(&self, key: LineKey, at: DateTime<Utc>) -> Option<FoundLine<'a>> {
         self.indexes.iter().enumerate().find_map(|(source, index)| {
             let first = index.by_time.partition_point(|(time, _)| *time < at);
@@ -135,7 +139,7 @@ impl<'a> Past<'a> {
         found
     }
 
-    /// The `count` of these lines in which a person tells most of themselves, best first.
+    /// Returns the `count` lines in which `person` reveals most about themselves, best first.
     pub fn disclosures(
         lines: Vec<FoundLine<'a>>,
         person: Uuid,

@@ -1,5 +1,6 @@
-//! Which lines are relevant to what was just said. Words and meaning each make a list, and the lists take turns: added
-//! to the score of the words, what only meaning finds would be buried.
+//! Ranks lines by their relevance to what was just said. One list is ranked by words and one by
+//! meaning, and the two are interleaved. If the scores were added instead, lines found only by
+//! meaning would rank too low.
 
 use super::cue::RecallCue;
 use super::index::Slot;
@@ -10,18 +11,20 @@ use super::vector::Embedding;
 use foldhash::{HashMap, HashSet};
 use std::collections::BinaryHeap;
 
-/// BM25's usual `k1` and `b`.
+/// BM25's baseline `k1` and `b`.
 const SATURATION: f32 = 1.2;
 const LENGTH_WEIGHT: f32 = 0.75;
-/// No line counts as longer than this many average ones: a post is a few lines' worth of talk on each of its subjects.
+/// No line counts as longer than this many average lines, because a long post spends only a few
+/// lines on each of its subjects.
 const RELATIVE_LENGTH_MAX: f32 = 3.0;
-/// What another stem of the same root counts.
+/// The weight of a different stem with the same root.
 const RELATED_STEM: f32 = 0.5;
-/// How many lines each list begins with, before their neighbours join them.
+/// The number of matches in each list before their neighbours are added.
 const MATCHES_MAX: usize = 200;
-/// What a line adds to those one and two places away. An answer seldom repeats the words of its question.
+/// The share of a line's score that is added to the lines one and two places away, because an
+/// answer seldom repeats the words of its question.
 const NEIGHBOURS: [f32; 2] = [0.4, 0.2];
-/// What the best line of a sitting adds to the others that are in the list.
+/// The share of a sitting's best score that is added to each of its lines in the list.
 const SAME_SITTING: f32 = 0.2;
 /// The weight of a line whose speaker is named, and of one that only asks.
 const NAMED_SPEAKER: f32 = 1.5;
@@ -32,34 +35,36 @@ const QUOTED_PASSAGES: usize = 2;
 /// A line with a positive score.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct ScoredSlot {
-    /// Positive floats are in the order of their bits.
+    /// Positive floats sort in the same order as their bit patterns.
     score_bits: u32,
     source: usize,
     slot: Slot,
 }
 
 impl<'a> Past<'a> {
-    /// Best first. Of lines with the same text there is one.
+    /// Returns the relevant lines, best first. Lines with the same text are returned once.
     pub fn relevant(&self, cue: &RecallCue) -> Vec<FoundLine<'a>> {
         let by_words = self.in_context(&self.best(self.word_scores(cue)));
         let mut by_meaning = self.best(self.meaning_scores(cue));
-        // Models differ in how alike they find unrelated lines.
-        let usual = by_meaning
+        // Subtract a baseline, because models differ in how similar they rate unrelated lines.
+        let baseline = by_meaning
             .get(MATCHES_MAX - 1)
             .map_or(0.0, |(score, _)| *score);
-        by_meaning.iter_mut().for_each(|(score, _)| *score -= usual);
+        by_meaning
+            .iter_mut()
+            .for_each(|(score, _)| *score -= baseline);
         let by_meaning = self.in_context(&by_meaning);
 
         let places = 0..by_words.len().max(by_meaning.len());
-        let in_turns = places.flat_map(|place| [by_words.get(place), by_meaning.get(place)]);
+        let interleaved = places.flat_map(|place| [by_words.get(place), by_meaning.get(place)]);
         let mut texts = HashSet::default();
-        let distinct = in_turns
+        let distinct = interleaved
             .flatten()
             .filter(|found| texts.insert(&found.indexed.line.text));
         distinct.copied().collect()
     }
 
-    /// How much a word says that this many lines have.
+    /// Returns the inverse document frequency of a word that occurs in `with` lines.
     pub(super) fn rarity(&self, with: usize) -> f32 {
         let others = self.line_count().saturating_sub(with);
         (1.0 + (others as f32 + 0.5) / (with as f32 + 0.5)).ln()
@@ -81,6 +86,7 @@ impl<'a> Past<'a> {
         let average = (length as f32 / self.line_count().max(1) as f32).max(1.0);
         let sizes = self.indexes.iter().map(|index| index.slots_used());
         let mut scores: Vec<_> = sizes.map(|slots| vec![0.0_f32; slots]).collect();
+
         for term in &cue.terms {
             let postings = self.indexes.iter().flat_map(|index| index.postings(*term));
             let same = self.rarity(postings.filter(|posting| posting.stem == term.stem).count());
@@ -101,6 +107,7 @@ impl<'a> Past<'a> {
                 }
             }
         }
+
         let sources = scores.into_iter().enumerate();
         sources
             .flat_map(|(source, scores)| positive(source, scores.into_iter()))
@@ -122,7 +129,7 @@ impl<'a> Past<'a> {
         scored.collect()
     }
 
-    /// The best lines that may be recalled. A text that is said again and again takes one place.
+    /// Returns the best lines that may be recalled. A repeated text is returned once.
     fn best(&self, scored: Vec<ScoredSlot>) -> Vec<(f32, FoundLine<'a>)> {
         let mut heap = BinaryHeap::from(scored);
         let mut texts = HashSet::default();
@@ -134,7 +141,7 @@ impl<'a> Past<'a> {
         found.take(MATCHES_MAX).collect()
     }
 
-    /// The matches and their neighbours, best first; of equal ones the later.
+    /// Returns the matches and their neighbours, best first. The later line wins a tie.
     fn in_context(&self, matches: &[(f32, FoundLine<'a>)]) -> Vec<FoundLine<'a>> {
         let sitting = |found: &FoundLine<'_>| (found.talk.id, found.indexed.sitting);
         let mut scores: HashMap<(usize, Slot), f32> = HashMap::default();
@@ -158,6 +165,7 @@ impl<'a> Past<'a> {
                 }
             }
         }
+
         let weighed = scores.into_iter().filter_map(|((source, slot), score)| {
             let found = self.recallable(source, slot)?;
             let around = sittings
@@ -170,6 +178,7 @@ impl<'a> Past<'a> {
             };
             Some((weight * (score + around), found))
         });
+
         let mut weighed: Vec<_> = weighed.collect();
         let age = |found: &FoundLine<'_>| (found.indexed.line.at, found.source, found.slot);
         weighed.sort_by(|one, other| {
@@ -179,12 +188,13 @@ impl<'a> Past<'a> {
         weighed.into_iter().map(|(_, found)| found).collect()
     }
 
-    /// The line, or of a long one the passages that fit the cue best.
+    /// Returns the line's text or, if it is long, the passages that match the cue best.
     pub fn quote(&self, found: FoundLine<'_>, cue: &RecallCue) -> String {
         let text = &found.indexed.line.text;
         if text.len() <= PASSAGE_BYTES_MAX {
             return text.clone();
         }
+
         let score = |terms: &Vec<Term>| {
             let is_there = |asked: &&Term| terms.iter().any(|term| term.root == asked.root);
             let shared = cue.terms.iter().filter(is_there);
@@ -196,6 +206,7 @@ impl<'a> Past<'a> {
         let mut scored: Vec<_> = passages.map(score).enumerate().collect();
         scored.sort_by(|one, other| other.1.total_cmp(&one.1));
         let by_words = scored.into_iter().filter(|(_, score)| *score > 0.0);
+
         let embeddings = &self.indexes[found.source].embeddings[found.slot as usize];
         let by_meaning = embeddings.as_deref().zip(cue.meaning.as_ref());
         let by_meaning = by_meaning.map(|(passages, meaning)| closest(passages, meaning).0);
@@ -205,6 +216,7 @@ impl<'a> Past<'a> {
         let mut numbers: Vec<_> = numbers.collect();
         numbers.dedup();
         numbers.truncate(QUOTED_PASSAGES);
+
         if numbers.is_empty() {
             found.first_passage()
         } else {
@@ -222,7 +234,7 @@ fn positive(source: usize, scores: impl Iterator<Item = f32>) -> impl Iterator<I
     })
 }
 
-/// The number of the passage that is most like `meaning`, and how much.
+/// Returns the number of the passage that is most similar to `meaning`, and its similarity.
 pub(super) fn closest(passages: &[Embedding], meaning: &Embedding) -> (usize, f32) {
     let each = passages
         .iter()

@@ -1,25 +1,26 @@
-//! What kind of line it is, by the words in `subjects.txt`. "We moved to Glasgow" shares no word with "I live in
-//! Bristol"; that both are about somebody's home is told here.
+//! Classifies lines by the phrases in `subjects.txt`. "We moved to Glasgow" shares no word with "I
+//! live in Bristol", but this module recognises that both are about somebody's home.
 
 use super::terms::folded_words;
 use crate::words::{self, is_dense};
 use aho_corasick::AhoCorasick;
 use std::sync::LazyLock;
 
-/// The subjects, each with its bit.
+/// The subjects. Each one's position is its bit in [`LineTraits`].
 pub(super) const SUBJECTS: [&str; 7] = [
     "home", "work", "partner", "pet", "vehicle", "food", "studies",
 ];
 
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct LineTraits {
-    /// The speaker tells of themselves.
+    /// The speaker talks about themselves.
     pub(super) is_personal: bool,
-    /// It only asks, or gives an order.
+    /// The line is only a question or an order.
     pub(super) is_request: bool,
-    /// It may say that something is no longer as it was.
+    /// The line may report that something has changed.
     pub(super) has_change: bool,
-    /// The bits of the subjects that it tells of, and of those that it may change.
+    /// Bit sets of the subjects that the line is about, and of those for which it may report a
+    /// change.
     pub(super) about: u8,
     pub(super) changes: u8,
 }
@@ -72,11 +73,12 @@ static PHRASES: LazyLock<SubjectPhrases> = LazyLock::new(|| {
             patterns.push(pattern(phrase));
         }
     }
+
     let finder = AhoCorasick::new(patterns).expect("the phrases are few and short");
     SubjectPhrases { finder, kinds }
 });
 
-/// A phrase as it stands among folded words that have a space on either side.
+/// Builds the pattern that finds a phrase in folded words which have a space on either side.
 fn pattern(phrase: &str) -> String {
     let words = match phrase.starts_with(is_dense) {
         true => words::query(phrase),
@@ -96,6 +98,7 @@ impl LineTraits {
             is_request: has_one_sentence && text.trim_end().ends_with(['?', '？', '؟']),
             ..Self::default()
         };
+
         let spaced = format!(" {} ", words.join(" "));
         for found in PHRASES.finder.find_overlapping_iter(&spaced) {
             match PHRASES.kinds[found.pattern()] {

@@ -1,4 +1,4 @@
-//! What a person takes back, and the words that a line loses by that.
+//! Describes what a person takes back, and which words a line loses as a result.
 
 use super::passages::passages;
 use super::terms::{Term, distinct_terms};
@@ -11,7 +11,7 @@ use foldhash::{HashMap, HashSet};
 use std::sync::LazyLock;
 use uuid::Uuid;
 
-/// English words that any answer may have by chance.
+/// English words that any answer may contain by chance.
 static EVERYDAY_TERMS: LazyLock<HashSet<Term>> = LazyLock::new(|| {
     let words = include_str!("everyday_words.txt").split_whitespace();
     words.map(Term::of).collect()
@@ -36,7 +36,7 @@ pub struct TakenBackLine {
     pub replacement: String,
 }
 
-/// How much it says that an answer has a word, from least to most.
+/// How significant it is that an answer contains a word, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum WordRarity {
     Everyday,

@@ -1,5 +1,6 @@
-//! Words as recall compares them. Nobody says in which language a line is, so a word is stemmed by its script, and
-//! stems that begin alike count as related: "allergy" and "allergic", "wohnt" and "wohnen".
+//! Reduces words to the terms that recall compares. A line's language is unknown, so the stemmer is
+//! chosen by the word's script, and stems that begin alike count as related: "allergy" and
+//! "allergic", "wohnt" and "wohnen".
 
 use super::passages::passages;
 use crate::words::{self, is_filler};
@@ -55,12 +56,12 @@ pub(super) fn folded_words(text: &str) -> Vec<String> {
     words.map(|word| word.text).collect()
 }
 
-/// Remembers the terms of words, since stemming takes longer than all else that is done to a line.
+/// Caches the term of each word, since stemming is the slowest step in indexing a line.
 #[derive(Default)]
 pub(super) struct TermCache(HashMap<u64, Term>);
 
 impl TermCache {
-    /// The terms of the words that say something, sorted, with repetitions.
+    /// Returns the terms of all words except fillers, sorted and with repetitions.
     pub(super) fn terms(&mut self, words: &[String]) -> Vec<Term> {
         let informative = words.iter().filter(|word| !is_filler(word));
         let term = |word: &String| *self.0.entry(hash(word)).or_insert_with(|| Term::of(word));

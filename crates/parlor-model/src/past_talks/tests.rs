@@ -32,7 +32,7 @@ fn line(order: u32, role: SpeakerRole, text: &str) -> RoomLine {
     RoomLine::of_chat(line, Uuid::nil())
 }
 
-/// Each line has the number of its chat.
+/// Builds an index from lines that are each given with the number of their chat.
 fn index_of(said: &[(u128, SpeakerRole, &str)]) -> LineIndex {
     let mut index = LineIndex::default();
     for (order, (number, role, text)) in (1..).zip(said) {
@@ -45,7 +45,7 @@ fn index_of(said: &[(u128, SpeakerRole, &str)]) -> LineIndex {
     index
 }
 
-/// The person tells these, each followed by small talk.
+/// Builds an index in which the person says these lines, each followed by small talk.
 fn told(lines: &[&str]) -> LineIndex {
     let small_talk: Vec<_> = (0..lines.len() * 8)
         .map(|n| format!("Nice weather, day {n}."))
@@ -79,7 +79,7 @@ fn all(index: &LineIndex) -> Vec<String> {
 }
 
 #[test]
-fn a_line_comes_back_by_any_form_of_its_words_in_any_script() {
+fn a_line_is_recalled_by_any_form_of_its_words_in_any_script() {
     let pairs = [
         ("I am allergic to peanuts.", "Which allergy do I have?"),
         ("I went running.", "Do I run?"),
@@ -92,6 +92,7 @@ fn a_line_comes_back_by_any_form_of_its_words_in_any_script() {
         ("Two cats sleep here.", "And the cat?"),
         ("Room 4711 is mine.", "What about 4711?"),
     ];
+
     let index = told(&pairs.map(|(told, _)| told));
     for (told, question) in pairs {
         assert_eq!(asked(&index, question)[0], told);
@@ -113,7 +114,7 @@ fn ten_lines_on_a_favourite_subject_all_come_first() {
 }
 
 #[test]
-fn an_answer_comes_back_by_the_words_of_its_question() {
+fn an_answer_is_recalled_by_the_words_of_its_question() {
     let said = [
         (1, User, "What is your favourite colour?"),
         (1, Ai, "Vermilion."),
@@ -126,7 +127,7 @@ fn an_answer_comes_back_by_the_words_of_its_question() {
 }
 
 #[test]
-fn of_a_long_post_the_part_that_matched_is_quoted() {
+fn only_the_matching_part_of_a_long_post_is_quoted() {
     let filler = "The road goes on through mud and reeds. ".repeat(200);
     let index = told(&[&format!("{filler}The password is marzipan. {filler}")]);
     let quote = &asked(&index, "What is the password?")[0];
@@ -137,7 +138,7 @@ fn of_a_long_post_the_part_that_matched_is_quoted() {
 }
 
 #[test]
-fn a_fact_that_changed_comes_behind_the_line_that_changed_it() {
+fn an_outdated_fact_is_listed_after_the_line_that_updates_it() {
     for (earlier, later, question) in [
         (
             "I live in Bristol.",
@@ -164,27 +165,30 @@ fn a_fact_that_changed_comes_behind_the_line_that_changed_it() {
 }
 
 #[test]
-fn meaning_has_places_of_its_own() {
+fn a_line_found_only_by_meaning_ranks_near_the_top() {
     let mut lines = vec!["Peanuts give me hives."];
     let others: Vec<_> = (0..50).map(|n| format!("Eat up, number {n}.")).collect();
     lines.extend(others.iter().map(String::as_str));
     let mut index = told(&lines);
+
     let food = Embedding::of(&[0.9, -0.1]).unwrap();
     let stored = Embedding::pack(std::slice::from_ref(&food));
     index.set_embeddings(talk(1), 1, Embedding::unpack(&stored));
     assert!(!index.without_embeddings(usize::MAX).contains(&(talk(1), 1)));
+
     let mut cue = RecallCue::new("What can't I eat?", &[]);
     cue.meaning = Some(food);
     assert!(recalled(&index, &cue)[..3].contains(&lines[0].to_owned()));
 }
 
 #[test]
-fn what_somebody_tells_of_themselves_comes_before_small_talk_and_orders() {
+fn personal_statements_rank_above_small_talk_and_requests_are_left_out() {
     let index = told(&[
         "Do I like herring?",
         "Give me a recipe",
         "I repair church organs.",
     ]);
+
     let indexes = [&index];
     let found = Past::disclosures(
         Past::new(&indexes, &Everything).latest().collect(),
@@ -203,7 +207,7 @@ fn what_somebody_tells_of_themselves_comes_before_small_talk_and_orders() {
 }
 
 #[test]
-fn a_changed_line_takes_its_words_along() {
+fn an_edited_line_is_no_longer_found_by_its_old_words() {
     let mut index = index_of(&[
         (1, User, "I keep bees."),
         (1, User, "The key is in the shed."),
@@ -212,12 +216,14 @@ fn a_changed_line_takes_its_words_along() {
         line(1, User, "I keep bees."),
         line(2, User, "The key is under the mat."),
     ];
+
     index.drop_changed(talk(1), &mut now);
     assert_eq!(now.len(), 1);
     index.append(
         &CrisisHelp::default(),
         now.into_iter().map(|line| (talk(1), line)),
     );
+
     assert_eq!(asked(&index, "The shed?"), [""; 0]);
     assert_eq!(all(&index), ["I keep bees.", "The key is under the mat."]);
     index.drop_changed(talk(1), &mut Vec::new());
@@ -225,7 +231,7 @@ fn a_changed_line_takes_its_words_along() {
 }
 
 #[test]
-fn a_crisis_line_goes_with_its_stretch_and_whatever_quotes_it() {
+fn a_crisis_line_its_stretch_and_quotes_of_it_are_not_recalled() {
     let said = [
         (1, User, "I keep bees."),
         (1, Ai, "How many hives?"),
@@ -262,7 +268,7 @@ fn names_are_left_out_of_what_is_embedded() {
 
 proptest::proptest! {
     #[test]
-    fn passages_make_up_their_text(text in "(\\PC{0,90}[. \n]){0,30}") {
+    fn joining_the_passages_restores_the_text(text in "(\\PC{0,90}[. \n]){0,30}") {
         proptest::prop_assert_eq!(passages(&text).collect::<String>(), text.as_str());
         proptest::prop_assert!(passages(&text).all(|passage| passage.len() <= 600));
     }
@@ -276,6 +282,7 @@ fn echoes(index: &LineIndex, text: Option<&str>, replacement: &str) -> Vec<Strin
     let taken_back = source.map_or(TakenBack::Talk(talk(1)), |one| {
         TakenBack::Lines(vec![TakenBackLine::of(&one.line, replacement)])
     });
+
     let search = EchoSearch {
         indexes: &[index],
         taken_back: &taken_back,
@@ -345,7 +352,7 @@ fn after_a_long_talk_is_deleted_a_single_uncommon_word_is_not_an_echo() {
 }
 
 #[test]
-fn an_everyday_word_is_no_echo_but_an_inflected_name_is() {
+fn an_inflected_name_is_an_echo_but_an_everyday_word_is_not() {
     let index = index_of(&[
         (
             1,

@@ -1,6 +1,6 @@
-//! What an embedding model makes of a text.
+//! Embeddings of texts, quantised for storage and comparison.
 
-/// A direction, with one byte for each dimension.
+/// A direction vector, with one byte for each dimension.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Embedding {
     values: Box<[i8]>,
@@ -9,10 +9,10 @@ pub struct Embedding {
 }
 
 impl Embedding {
-    /// With more, a sum of products could overflow.
+    /// With more dimensions, a dot product could overflow.
     pub const DIMENSIONS_MAX: usize = 16_384;
 
-    /// `None` if it has no direction, or too many dimensions.
+    /// Returns `None` if the vector has no direction, or too many dimensions.
     pub fn of(values: &[f32]) -> Option<Self> {
         let largest = values.iter().fold(0.0, |most, value| value.abs().max(most));
         let is_usable = values.len() <= Self::DIMENSIONS_MAX && largest.is_normal();
@@ -29,7 +29,8 @@ impl Embedding {
         self.values.len()
     }
 
-    /// The form in which the embeddings of a line's passages are stored: two bytes for their dimensions, then each.
+    /// Encodes the embeddings of a line's passages for storage: two bytes for the number of
+    /// dimensions, then the values of each embedding.
     pub fn pack(embeddings: &[Self]) -> Vec<u8> {
         let dimensions = embeddings.first().map(|first| first.dimensions() as u16);
         let head = dimensions.into_iter().flat_map(u16::to_le_bytes);

@@ -1,9 +1,9 @@
-//! Compares single texts by their words, in any form, as recall does.
+//! Compares individual texts by their words, ignoring inflection as recall does.
 
 use super::subjects::LineTraits;
 use super::terms::{Term, distinct_terms, folded_words};
 
-/// The words of a text that say something.
+/// The distinct terms of a text, without filler words.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct TermSet(Vec<Term>);
 
@@ -23,12 +23,12 @@ impl TermSet {
         )
     }
 
-    /// How many of them `other` has too.
+    /// Counts the terms that are also in `other`.
     pub fn count_in(&self, other: &Self) -> usize {
         self.0.iter().filter(|term| other.has(**term)).count()
     }
 
-    /// The same from 0 to 1.
+    /// Returns the share of the terms that are also in `other`, from 0 to 1.
     pub fn share_in(&self, other: &Self) -> f32 {
         self.count_in(other) as f32 / self.0.len().max(1) as f32
     }
@@ -69,7 +69,8 @@ impl TermRun {
         (Self(before.to_vec()), Self(after.to_vec()))
     }
 
-    /// The words after the longest of `phrases` that it begins with, if it begins with one.
+    /// Removes the longest of `phrases` that the text begins with. Returns `None` if it begins with
+    /// none of them.
     pub fn strip_one_of(&self, phrases: &[Self]) -> Option<Self> {
         let leading = phrases
             .iter()
@@ -78,7 +79,7 @@ impl TermRun {
         Some(self.split_at(words).1)
     }
 
-    /// The number of words in the longest of `phrases` that it has.
+    /// Returns the number of words in the longest of `phrases` that the text contains.
     pub fn longest_of(&self, phrases: &[Self]) -> Option<usize> {
         let found = phrases
             .iter()
@@ -87,7 +88,7 @@ impl TermRun {
     }
 }
 
-/// True if a line has a question or a request.
+/// Returns true if a line contains a question or a request.
 pub fn asks_something(text: &str) -> bool {
     text.contains(['?', '？', '؟']) || LineTraits::of(text, &folded_words(text)).is_request
 }
