@@ -1,4 +1,5 @@
-//! The talks that are related to one: those that it descends from, its branches, and their other branches.
+//! Finds the talks that are related to a talk: its ancestors, its branches, and its ancestors'
+//! other branches.
 
 use chrono::{DateTime, Utc};
 use parlor_model::ConversationId;
@@ -7,14 +8,15 @@ use parlor_model::room::Room;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// Earlier releases stored branches without their ancestors. Such a one is known by its first line of a person, which
-/// is among this many first lines of the other.
+/// Earlier releases stored branches without their ancestors. Such a talk is recognised as related
+/// if its first line by a person is among this many first lines of the current talk.
 const FIRST_LINES: usize = 64;
 
 #[derive(Default)]
 pub(super) struct RelatedTalks {
     talks: HashSet<ConversationId>,
-    /// When the first line was said that one of them has, and this one has not. Other branches don't count.
+    /// The time of the first line that a related talk has and this talk lacks. Related talks that
+    /// are themselves branches are ignored.
     pub(super) branched_off_at: Option<DateTime<Utc>>,
 }
 
@@ -25,6 +27,7 @@ impl RelatedTalks {
             .take(FIRST_LINES)
             .map(|one| one.key)
             .collect();
+
         let is_family =
             |talk: &ConversationId| *talk == room.id || room.state.branched_from.contains(talk);
         let is_related = |talk: &&IndexedTalk| {
@@ -40,11 +43,13 @@ impl RelatedTalks {
         if related.is_empty() {
             return Self::default();
         }
+
         let own: foldhash::HashSet<_> = lines_of(room.id).map(|one| one.key).collect();
         let sources = related.iter().filter(|talk| talk.branched_from.is_empty());
         let lacking = sources.filter_map(|talk| {
             lines_of(talk.id).find(|one| !own.contains(&one.key) && !one.line.changes.deleted)
         });
+
         Self {
             branched_off_at: lacking.map(|one| one.line.at).min(),
             talks: related.iter().map(|talk| talk.id).collect(),

@@ -1,4 +1,5 @@
-//! Which of the lines that a character may recall are offered to its prompt, and in what order.
+//! Chooses which of the lines that a character may recall are offered to its prompt, and in what
+//! order.
 
 use super::reach::MemoryReach;
 use foldhash::{HashMap, HashSet};
@@ -8,17 +9,20 @@ use parlor_model::{ConversationId, MessageId, Name};
 use parlor_ports::dialect::MemoryRoom;
 use std::cell::RefCell;
 
-/// Among how many of the latest lines a person's disclosures and gossip are looked for, and how many are always in mind.
+/// How many of the latest lines are searched for disclosures and gossip, and how many of each are
+/// always included.
 pub(super) const LATEST_LINES: usize = 4_000;
 const DISCLOSURES_MAX: usize = 16;
 const GOSSIP_MAX: usize = 2;
-/// A script reads this many of the latest lines, and a quarter as many that the question brings to mind.
+/// A script receives this many of the latest lines, plus a quarter as many that are relevant to the
+/// question.
 const SCRIPT_LINES_MAX: usize = 600;
-/// No text has more bytes for a token than this, and a line takes at least this many beside its text.
+/// An upper bound on the bytes per token, and a lower bound on the bytes that a line needs in
+/// addition to its text.
 const TOKEN_BYTES_MAX: usize = 5;
 const ROW_BYTES: usize = 25;
 
-/// The lines of the talk at hand that the prompt has anyway.
+/// The lines of the current talk that are already in the prompt.
 pub(super) struct LinesInSight {
     pub(super) talk: ConversationId,
     pub(super) ids: HashSet<MessageId>,
@@ -29,7 +33,7 @@ pub(super) struct MemoryChoice<'a> {
     pub(super) in_sight: &'a LinesInSight,
     pub(super) cue: &'a RecallCue,
     pub(super) room: MemoryRoom,
-    /// Gathers the marks and the privacy of what is chosen.
+    /// Collects the marks and the privacy level of the chosen lines.
     pub(super) chosen: RefCell<PromptMemories>,
     /// For each name that was looked up so far, whether the cue mentions it.
     pub(super) mentioned: RefCell<HashMap<Name, bool>>,
@@ -59,7 +63,8 @@ impl RecallScope for MemoryChoice<'_> {
 }
 
 impl MemoryChoice<'_> {
-    /// True if everything fits the prompt, however its tokens are counted. No search can add to it then.
+    /// Returns true if every line fits in the prompt, however tokens are counted. In that case a
+    /// search can add nothing.
     pub(super) fn surely_fits(&self) -> bool {
         let indexes = self.reach.indexes();
         let mut bytes = 0;
@@ -73,6 +78,7 @@ impl MemoryChoice<'_> {
     pub(super) fn choose(&self) -> PromptMemories {
         let indexes = self.reach.indexes();
         let past = Past::new(&indexes, self);
+
         let pinned = self.pinned(&past);
         let relevant = pinned
             .iter()
@@ -83,7 +89,9 @@ impl MemoryChoice<'_> {
             .copied()
             .chain(self.always_in_mind(&past, &indexes))
             .chain(past.latest());
-        // Some of the relevant lines are among the standing ones, and take no room twice.
+
+        // Offer extra relevant lines, because those that are also standing lines take up space only
+        // once.
         let relevant_tokens = self.room.tokens.min(2 * self.room.relevant_tokens);
         PromptMemories {
             whole: self.whole(&past),
@@ -95,7 +103,7 @@ impl MemoryChoice<'_> {
         }
     }
 
-    /// What the person and the character have said to each other, for a script to read through.
+    /// Chooses what the person and the character have said to each other, for a script to search.
     pub(super) fn choose_for_script(&self) -> PromptMemories {
         let indexes = self.reach.indexes();
         let past = Past::new(&indexes, self);
@@ -104,6 +112,7 @@ impl MemoryChoice<'_> {
             let line = &found.indexed.line;
             line.account == person && line.passes_on.is_none()
         };
+
         let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
         let relevant = past
             .with_later_lines(past.relevant(self.cue))
@@ -116,6 +125,7 @@ impl MemoryChoice<'_> {
                     .into_iter()
                     .filter(is_theirs),
             );
+
         PromptMemories {
             whole: self.fitting(lines, usize::MAX / TOKEN_BYTES_MAX, |found| {
                 found.first_passage()
@@ -148,7 +158,8 @@ impl MemoryChoice<'_> {
             .collect()
     }
 
-    /// What the person has written, the latest gossip, and what the person addressed has told of themselves.
+    /// Returns the person's notebook entries, the latest gossip, and what the addressed person has
+    /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
         let written = indexes[MemoryReach::WRITTEN];
         let written = written
@@ -159,6 +170,7 @@ impl MemoryChoice<'_> {
         let mut lines: Vec<_> = written
             .filter_map(|one| past.find_at(one.key, one.line.at))
             .collect();
+
         let latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
         let is_hearsay = |found: &&FoundLine<'_>| {
             found.indexed.line.passes_on.is_some()
@@ -171,7 +183,7 @@ impl MemoryChoice<'_> {
         lines
     }
 
-    /// Each once, and at least as many as fit.
+    /// Returns the lines without duplicates, up to a generous estimate of how many fit in `tokens`.
     fn fitting<'p>(
         &self,
         lines: impl Iterator<Item = FoundLine<'p>>,

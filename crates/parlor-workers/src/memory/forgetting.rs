@@ -1,5 +1,6 @@
-//! What people have had a character forget, altogether or in their notebooks: their own lines, the answers to them, and
-//! gossip about them. It goes by the person and by a line's id and time, so it holds for copies in branches too.
+//! What people have made a character forget, either entirely or line by line in their notebooks. It
+//! covers their own lines, the answers to those, and gossip about them. Lines are identified by
+//! person, id and time, so copies in branches are forgotten too.
 
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
@@ -13,12 +14,12 @@ use uuid::Uuid;
 /// What one character has forgotten.
 #[derive(Default)]
 pub(crate) struct Forgetting {
-    /// For each person, everything until then.
+    /// For each person, the time up to which everything is forgotten.
     until: HashMap<Uuid, DateTime<Utc>>,
     hidden: HashSet<(Uuid, LineKey)>,
     /// The wordings of the answers that drew on a line that was taken back, by their time in microseconds.
     withheld: HashMap<i64, Vec<LineKey>>,
-    /// The people's marks that are not forgotten themselves, oldest first.
+    /// The people's notebook marks that have not themselves been forgotten, oldest first.
     marks: Vec<(Uuid, NotebookMark)>,
 }
 
@@ -56,13 +57,14 @@ impl Forgetting {
         })
     }
 
-    /// True if whoever the line is by, to or about has had it forgotten.
+    /// Returns true if the person whom the line is by, to or about has made the character forget
+    /// it.
     pub(crate) fn covers(&self, line: &RoomLine) -> bool {
         self.covers_origin(line, LineOrigin::of(line))
     }
 
-    /// True for a single line that is in no prompt, not even in its own talk: it was removed from the notebook, or it is a
-    /// withheld answer.
+    /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
+    /// removed from the notebook or is a withheld answer.
     pub(crate) fn hides(&self, line: &RoomLine) -> bool {
         let key = LineKey::of(line.id, line.at);
         let is_removed = line
@@ -72,7 +74,7 @@ impl Forgetting {
         is_removed || withheld.is_some_and(|keys| keys.contains(&LineKey::of_wording(line)))
     }
 
-    /// Like [`Self::covers`], for the line that this one goes back to.
+    /// Like [`Self::covers`], but checks the line that this one derives from.
     pub(super) fn covers_origin(&self, line: &RoomLine, origin: LineOrigin) -> bool {
         line.account.is_some_and(|person| {
             origin.at <= self.until(person) || self.hidden.contains(&(person, origin.key))

@@ -1,5 +1,5 @@
-//! Asks the embedding model what was just said means. An answer doesn't wait long for that, and not at all for a
-//! model that has just failed.
+//! Requests the embedding of what was just said. An answer waits only briefly for it, and doesn't
+//! wait at all if the embedding model has just failed.
 
 use parking_lot::Mutex;
 use parlor_model::past_talks::{Embedding, passages, text_to_embed};
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 const WAIT_MAX: Duration = Duration::from_secs(2);
-const LEFT_ALONE_FOR: Duration = Duration::from_secs(10);
+const PAUSE_AFTER_FAILURE: Duration = Duration::from_secs(10);
 
 #[derive(Default)]
 pub(super) struct CueEmbedder {
@@ -18,7 +18,8 @@ pub(super) struct CueEmbedder {
 }
 
 impl CueEmbedder {
-    /// Of a long post the end counts, which is what it wants answered. `None` leaves the work to words.
+    /// Embeds the last passage of `said`, because a long post usually ends with what it wants
+    /// answered. If this returns `None`, recall uses words alone.
     pub(super) async fn embed(
         &self,
         embedder: &dyn Embedder,
@@ -29,16 +30,17 @@ impl CueEmbedder {
         if self
             .failed_at
             .lock()
-            .is_some_and(|at| at.elapsed() < LEFT_ALONE_FOR)
+            .is_some_and(|at| at.elapsed() < PAUSE_AFTER_FAILURE)
         {
             return None;
         }
+
         let texts = [text_to_embed(passages(said).last()?, present)];
         let asked = tokio::time::timeout(WAIT_MAX, embedder.embed(&texts, payer)).await;
         let too_slow = |_| Err(PortError::retryable("embedding model", "it takes too long"));
         match asked.unwrap_or_else(too_slow) {
             Ok(mut embeddings) => embeddings.pop(),
-            // Whose budget is spent is told by the answer. It says nothing about the model.
+            // The answer itself reports a spent budget, which is no fault of the embedding model.
             Err(error) if error.state() == AnswerState::OutOfBudget => None,
             Err(error) => {
                 if error.is_retryable() {

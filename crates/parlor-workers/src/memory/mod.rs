@@ -1,4 +1,5 @@
-//! What a character remembers beyond the lines in its prompt. It is one and the same in chats and rooms.
+//! What a character remembers beyond the lines in its prompt. Chats and rooms share the same
+//! memory.
 //!
 //! ```text
 //! search ─▶ past_cache ─▶ reach ─────────▶ choice ─▶ prompt
@@ -53,7 +54,7 @@ pub(crate) struct TalkMemory {
     cue_embedder: CueEmbedder,
 }
 
-/// What is known for one answer, before anything is chosen.
+/// The data that is loaded for one answer, before any lines are chosen.
 struct TurnRecall {
     reading: MemoryReading,
     sources: Vec<PastSource>,
@@ -64,7 +65,7 @@ struct TurnRecall {
 }
 
 impl TurnRecall {
-    /// Runs `look` on the indexes as they are now.
+    /// Runs `look` on a current snapshot of the indexes, on another thread.
     async fn look<T: Send + 'static>(
         self: &Arc<Self>,
         meaning: Option<Embedding>,
@@ -97,8 +98,8 @@ impl TalkMemory {
         }
     }
 
-    /// Adds memories to a prompt that has the lines of `history`, behind any greeting. Returns what is to be done
-    /// when the answer is written.
+    /// Adds memories to a prompt that contains any greeting followed by the lines of `history`.
+    /// Returns the work that remains to be done once the answer is written.
     pub(crate) async fn add_to_prompt(
         &self,
         world: &Arc<World>,
@@ -110,6 +111,7 @@ impl TalkMemory {
         prompt.chat.get_or_insert_default().memories.tokens_max = world.memory.tokens_max;
         let room = model.memory_room(prompt).await;
         let mut began = Instant::now();
+
         let greetings = prompt.memory.len() - history.lines.len();
         let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
         let search = MemorySearch::for_turn(world, context, history);
@@ -125,6 +127,7 @@ impl TalkMemory {
             meaning = self.meaning(&recall, &**embedder).await?;
             began += asked_at.elapsed();
         }
+
         if let Some((embedder, meaning)) = embedder.as_ref().zip(meaning.as_ref()) {
             let runner = &self.runner;
             for source in &recall.sources {
@@ -138,6 +141,7 @@ impl TalkMemory {
                 adding.await?;
             }
         }
+
         let choosing = recall.look(meaning, |choice| {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();
@@ -152,6 +156,7 @@ impl TalkMemory {
             zone: zone.and_then(|name| name.parse().ok()),
             ..memories
         };
+
         histogram!(metric::RECALL_SECONDS).record(began.elapsed());
         let mut trace = AnswerTrace::new(self.runner.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
@@ -210,6 +215,7 @@ impl TalkMemory {
                     .await?;
             }
         }
+
         let has_older_lines = !history.is_whole || in_sight.len() < history.lines.len();
         let sources = search.sources(&self.runner, has_older_lines).await?;
         Ok(Arc::new(TurnRecall {
@@ -225,7 +231,8 @@ impl TalkMemory {
         }))
     }
 
-    /// The embedding model is not asked where it can add nothing, and is never sent a painful line.
+    /// Embeds what was just said. The call is skipped if every line fits in the prompt anyway, or
+    /// if the text is painful.
     async fn meaning(
         &self,
         recall: &Arc<TurnRecall>,
@@ -237,6 +244,7 @@ impl TalkMemory {
         {
             return Ok(None);
         }
+
         Ok(self
             .cue_embedder
             .embed(embedder, &recall.said, &recall.present, search.person)
@@ -263,7 +271,7 @@ impl TalkMemory {
     }
 }
 
-/// The reason for writing first, or else the last lines that somebody else has said in a row.
+/// Returns the reason for a check-in, or else the last consecutive lines of another speaker.
 fn said_last(context: &TurnContext<'_>, lines: &[RoomLine]) -> String {
     if let ChatTask::CheckIn(reason) = &context.turn.task {
         return reason.clone();

@@ -8,7 +8,8 @@ use parlor_ports::notebook::{NotebookEntry, NotebookMark, NotebookQuery};
 use std::collections::HashSet;
 use uuid::Uuid;
 
-/// How many of the person's lines are listed, beside those that they have pinned or corrected.
+/// How many of the person's lines are listed, in addition to those that they have pinned or
+/// corrected.
 const LISTED_LINES_MAX: usize = 100;
 
 pub(super) fn entries(
@@ -19,6 +20,7 @@ pub(super) fn entries(
     let indexes = reach.indexes();
     let past = Past::new(&indexes, reach);
     let marks: Vec<_> = reach.reading.forgetting.marks_of(person).collect();
+
     let of_line = |found: FoundLine<'_>| {
         let mark = marks.iter().find(|mark| mark.key == found.indexed.key);
         let source = reach.source_of(found);
@@ -35,12 +37,13 @@ pub(super) fn entries(
                 is_theirs: !is_written && found.indexed.line.account == Some(person),
             })
     };
-    // What the person wrote is theirs to see, even if it is too painful to be recalled.
+    // People always see what they wrote themselves, even if it is too painful to be recalled.
     let of_mark = |mark: &NotebookMark| {
         mark.as_entry()
             .or_else(|| past.find_at(mark.key, mark.at).map(of_line))
     };
     let is_said = |found: &FoundLine<'_>| found.source != MemoryReach::WRITTEN;
+
     let mut entries: Vec<_> = match query {
         NotebookQuery::Overview => {
             let latest = past.latest().take(LATEST_LINES).filter(is_said).collect();
@@ -77,6 +80,7 @@ pub(super) fn entries(
             found
         }
     };
+
     let mut seen = HashSet::new();
     entries.retain(|entry| seen.insert(entry.key));
     entries

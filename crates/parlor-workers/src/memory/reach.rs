@@ -1,8 +1,10 @@
-//! The one rule: a character recalls what it has witnessed, and everybody who now listens may hear.
+//! Decides which lines may be recalled. A character recalls a line only if it witnessed the line
+//! and every current listener may hear it.
 //!
-//! - A line of the talk at hand is found as [`Hearers`] allows it.
-//! - One of another talk is found if all who listen have heard it, and gossip if its subject listens and no other person.
-//! - A branch, the talk that it comes from and the other branches of that talk know nothing of each other.
+//! - A line of the current talk may be recalled if [`Hearers`] allows it.
+//! - A line of another talk may be recalled if all current listeners heard it. Gossip may be
+//!   recalled if the person it is about is the only person listening.
+//! - A branch, its source and the source's other branches recall nothing from each other.
 
 use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
@@ -20,7 +22,7 @@ use parlor_ports::store::Store;
 use std::cell::OnceCell;
 use std::sync::Arc;
 
-/// What has been read for a search.
+/// The data that was loaded for a search.
 pub(super) struct MemoryReading {
     pub(super) search: MemorySearch,
     pub(super) memory: PersonMemory,
@@ -44,6 +46,7 @@ impl MemoryReading {
             .filter_map(|member| member.account)
             .chain(search.person)
             .collect();
+
         let forgetting =
             Forgetting::load(store, &search.world.name, &search.character, people).await?;
         Ok(Self {
@@ -67,7 +70,7 @@ enum SourceKind {
     /// What the person has written into the notebook.
     Written,
     Chats,
-    /// The room at hand.
+    /// The current room.
     Here,
     Room(Box<OtherRoom>),
 }
@@ -75,9 +78,10 @@ enum SourceKind {
 struct OtherRoom {
     room: Arc<Room>,
     character: SeatNumber,
-    /// The seats there of those who listen; `None` for a character who has none.
+    /// The current listeners' seats in that room, with `None` for a character who has no seat
+    /// there.
     listeners: Vec<Option<SeatNumber>>,
-    /// With the names that its members have in the talk at hand.
+    /// A copy of the room whose members have the names that they have in the current talk.
     renamed: OnceCell<Room>,
 }
 
@@ -102,6 +106,7 @@ impl<'a> MemoryReach<'a> {
         let related = here
             .map(|here| RelatedTalks::of(&here.room, &indexes))
             .unwrap_or_default();
+
         indexes.insert(
             Self::WRITTEN,
             Arc::new(written_index(
@@ -112,6 +117,7 @@ impl<'a> MemoryReach<'a> {
             )),
         );
         kinds.insert(Self::WRITTEN, SourceKind::Written);
+
         Self {
             reading,
             related,
@@ -124,7 +130,7 @@ impl<'a> MemoryReach<'a> {
         self.indexes.iter().map(Arc::as_ref).collect()
     }
 
-    /// Everybody goes by the name that they have now.
+    /// Returns who said a line, under their current name.
     pub(super) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
         let seat = found.indexed.line.seat;
         let here = self.reading.search.here.as_ref();
@@ -141,7 +147,8 @@ impl<'a> MemoryReach<'a> {
         }
     }
 
-    /// How private an answer becomes by drawing on a line, and who of the listeners has missed that.
+    /// Returns how private an answer becomes by using this line, and a mark if some listeners did
+    /// not hear it.
     pub(super) fn hearing_of(&self, found: FoundLine<'_>) -> (Privacy, Option<HearingMark>) {
         let line = &found.indexed.line;
         match (&self.kinds[found.source], &self.reading.search.here) {
@@ -197,6 +204,7 @@ impl RecallScope for MemoryReach<'_> {
                 .is_some_and(|person| line.at > forgetting.until(person));
             is_since && !self.related.contains(found.talk.id)
         };
+
         let is_known = match (&self.kinds[found.source], here) {
             (SourceKind::Written, _) => return true,
             (_, Some(here)) => self.is_known_here(here, line),
@@ -207,6 +215,7 @@ impl RecallScope for MemoryReach<'_> {
             }
             (SourceKind::Here, None) => false,
         };
+
         let is_forgotten = |origin| forgetting.covers_origin(line, origin);
         is_known
             && search.character_since.is_none_or(|since| since <= line.at)
@@ -217,11 +226,12 @@ impl RecallScope for MemoryReach<'_> {
 }
 
 impl SourceKind {
-    /// `None` for a room in which the character or a listener has no part.
+    /// Returns `None` for a room in which the character, or a person who is listening, has no seat.
     fn of(search: &MemorySearch, room: Option<Arc<Room>>) -> Option<Self> {
         let Some(room) = room else {
             return Some(Self::Chats);
         };
+
         if search
             .here
             .as_ref()
@@ -229,6 +239,7 @@ impl SourceKind {
         {
             return Some(Self::Here);
         }
+
         let character = room.members.iter().find(|member| match &search.here {
             Some(here) => member.character == here.character,
             None => member
@@ -236,6 +247,7 @@ impl SourceKind {
                 .as_ref()
                 .is_some_and(|me| me.slug == search.character),
         })?;
+
         let people = search
             .listeners
             .iter()
@@ -246,6 +258,7 @@ impl SourceKind {
             let characters = seats.filter_map(|seat| here.room.member(*seat)?.character.as_ref());
             listeners.extend(characters.map(|one| Some(room.character(one)?.seat)));
         }
+
         Some(Self::Room(Box::new(OtherRoom {
             character: character.seat,
             listeners,

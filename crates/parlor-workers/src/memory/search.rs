@@ -1,4 +1,4 @@
-//! Where memory looks for one answer, or for a person's notebook.
+//! Determines which talks are searched for one answer, or for a person's notebook.
 
 use crate::past_cache::PastSource;
 use crate::step::StepRunner;
@@ -26,7 +26,7 @@ pub(super) struct MemorySearch {
     pub(super) listeners: Vec<Uuid>,
     /// False if the character knows nothing beyond this talk.
     pub(super) is_lasting: bool,
-    /// True if the person and the character are by themselves.
+    /// True if the person and the character are alone together.
     pub(super) is_alone: bool,
     /// True if the person is addressed, and no other person listens.
     pub(super) has_notes: bool,
@@ -56,6 +56,7 @@ impl MemorySearch {
         let listeners = context.listeners();
         let is_lasting =
             world.memory.people == PeopleMemory::Always && !context.room.state.options.is_blank;
+
         Self {
             world: world.clone(),
             character: context.me.slug.clone(),
@@ -105,13 +106,16 @@ impl MemorySearch {
         here.room.member(here.to)?.account
     }
 
-    /// True if the person's other chats are searched. Somebody's own companion was in none: those are with its kind.
+    /// Returns true if the person's other chats are searched. They are not for a person's own
+    /// companion, because those chats were with its kind of character and not with the companion
+    /// itself.
     pub(super) fn has_chats(&self) -> bool {
         let me = self.here.as_ref().and_then(|here| here.character.as_ref());
         self.is_lasting && self.is_alone && me.is_none_or(|me| me.companion.is_none())
     }
 
-    /// Brings the indexes up to date. `has_older_lines`: the talk at hand has some that are not in the prompt.
+    /// Updates the indexes and returns them. `has_older_lines` says whether the current talk has
+    /// lines that are not in the prompt.
     pub(super) async fn sources(
         &self,
         runner: &StepRunner,
@@ -137,6 +141,7 @@ impl MemorySearch {
         let Some(of) = self.acquaintance().filter(|_| is_needed) else {
             return Ok(None);
         };
+
         let phrases = &self.world.crisis_phrases;
         let chats = runner
             .past
@@ -155,6 +160,7 @@ impl MemorySearch {
         {
             rooms.push((here.id, here.revision));
         }
+
         let mut sources = Vec::new();
         for (id, revision) in rooms {
             let room = runner

@@ -18,9 +18,9 @@ use parlor_ports::store::Store;
 use std::collections::HashSet;
 use std::sync::Arc;
 
-/// How far back a summary that is written anew begins.
+/// How many lines a summary covers at most when it is written from scratch.
 const SUMMARIZED_LINES_MAX: usize = 4_000;
-/// The most calls that one answer leads to. The next answer goes on from there.
+/// Maximum number of model calls after one answer. The work resumes after the next answer.
 const CALLS_MAX: usize = 8;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
 const UNSUMMARIZED_MAX: usize = 20;
@@ -32,7 +32,8 @@ fn is_pinned(room: &Room) -> bool {
     room.state.lines > UNPINNED_LINES
 }
 
-/// The summary that a talk may know: none that covers what was said in its source after it branched off.
+/// Returns the summary that this talk may use. A branch gets none if the summary covers what was
+/// said in its source after it branched off.
 pub(super) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
     let MemoryReading { search, memory, .. } = reach.reading;
     let is_of_source = reach
@@ -50,7 +51,8 @@ pub(super) struct Summaries {
     store: Arc<dyn Store>,
     /// The acquaintances whose summaries are being renewed.
     renewing: Mutex<HashSet<Acquaintance>>,
-    /// Those for which the model has just refused one. If it does so again, these lines are passed over.
+    /// The acquaintances whose last summary the model refused to write. After a second refusal,
+    /// those lines are skipped.
     refused: Mutex<HashSet<Acquaintance>>,
 }
 
@@ -63,8 +65,9 @@ impl Summaries {
         }
     }
 
-    /// Holds the summary still while the prompt begins with the same line, so that a provider can cache it. Call it
-    /// before lines are read: a line that is taken back from then on voids a new summary.
+    /// Keeps the summary fixed while the prompt begins with the same line, so that a provider can
+    /// cache it. Call this before reading lines, so that any line taken back from then on
+    /// invalidates a new summary.
     pub(super) async fn pin(
         &self,
         world: &World,
@@ -77,6 +80,7 @@ impl Summaries {
         if !is_recallable(phrases, &memory.summary) || !is_recallable(phrases, &memory.pinned) {
             memory.void_summary();
         }
+
         let stretch = is_pinned(room).then(|| format!("{}/{first_in_sight}", room.id));
         let has_moved = stretch
             .as_ref()
@@ -91,7 +95,7 @@ impl Summaries {
         Ok(())
     }
 
-    /// Has the model renew it in the background. A failure is retried after the next answer.
+    /// Renews the summary in the background. A failure is retried after the next answer.
     pub(super) fn renew(
         self: Arc<Self>,
         due: Arc<DueSummary>,
@@ -118,22 +122,26 @@ impl Summaries {
         let Some(model) = chat_model(runtime, &prompt.speaker) else {
             return Ok(());
         };
+
         let mut memory = due.memory.clone();
         let mut done = 0;
         if due.lines.len() > 2 * UNSUMMARIZED_MAX && memory.through == memory.since {
-            // It is written anew, and lacks too much to wait for the prompt's beginning to move.
+            // The summary is being written from scratch and lacks many lines, so don't wait for the
+            // start of the prompt to change before using it.
             memory.pinned_for.clear();
         }
+
         for _ in 0..CALLS_MAX {
             let left = &due.lines[done..];
             let lines = &left[..model.summary_room(prompt, left).await];
             let summary = model.summarize(prompt, &memory.summary, lines).await?;
-            let is_usable = goes_on_from(&summary, &memory.summary);
+            let is_usable = continues_summary(&summary, &memory.summary);
             let was_refused = self.refused.lock().remove(&due.of);
             if !is_usable && !was_refused {
                 self.refused.lock().insert(due.of.clone());
                 break;
             }
+
             if is_usable && is_recallable(&runtime.engine.world().crisis_phrases, &summary) {
                 memory.summary = summary;
             }
@@ -148,8 +156,9 @@ impl Summaries {
     }
 }
 
-/// False for a refusal. In words that we don't know, it shows by being short and keeping nothing of what was known.
-fn goes_on_from(summary: &str, before: &str) -> bool {
+/// Returns false if the model refused to summarize. A refusal in unfamiliar words is recognised by
+/// being short and sharing no words with the previous summary.
+fn continues_summary(summary: &str, before: &str) -> bool {
     let known: HashSet<_> = words::words(before)
         .into_iter()
         .map(|word| word.text)
@@ -172,18 +181,21 @@ pub(super) struct DueSummary {
 impl DueSummary {
     pub(super) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
         let MemoryReading { search, memory, .. } = reach.reading;
-        // A branch doesn't see all that the summary is made of.
+        // A branch can't see all the lines that the summary covers, so it never renews it.
         let here = search
             .here
             .as_ref()
             .filter(|here| search.has_chats() && here.room.state.branched_from.is_empty())?;
         let of = search.acquaintance()?;
+
         let indexes = reach.indexes();
         let past = Past::new(&indexes, reach);
         let new = past
             .latest()
             .take_while(|found| found.indexed.line.at > memory.through);
-        // Only the person's lines and the character's answers to them count: no other can be taken back by the person.
+
+        // Only the person's lines and the character's answers to them count, because the person
+        // can't take back any others.
         let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
             let line = &found.indexed.line;
             let from = match reach.source_of(found) {
@@ -195,11 +207,12 @@ impl DueSummary {
             (is_between_them && found.talk.branched_from.is_empty()).then_some((found, from))
         });
         let lacking: Vec<_> = lacking.collect();
+
         let talks = lacking
             .iter()
             .map(|(found, _)| (found.source, found.talk.id));
         let others: HashSet<_> = talks.filter(|(_, talk)| *talk != here.room.id).collect();
-        // Lines that are never recalled count too: the talk was no shorter for them.
+        // Lines that are never recalled count too, since they still add to the length of the talk.
         let elsewhere = others
             .into_iter()
             .flat_map(|(source, talk)| indexes[source].lines_of(talk))
@@ -211,6 +224,7 @@ impl DueSummary {
         let is_due =
             lacking.len() >= UNSUMMARIZED_MAX || elsewhere.count() >= UNSUMMARIZED_ELSEWHERE_MAX;
         lacking.first().filter(|_| is_due)?;
+
         let times = lacking
             .iter()
             .rev()

@@ -1,4 +1,5 @@
-//! What an answer leaves in memory: the list of what was recalled for it, lines to embed, and a summary to renew.
+//! The follow-up work for an answer: storing what was recalled for it, embedding lines, and
+//! renewing the summary.
 
 use super::summary::{DueSummary, Summaries};
 use crate::past_cache::UnembeddedLines;
@@ -13,7 +14,8 @@ use std::sync::Arc;
 
 /// How many of the lines that were recalled for an answer can be shown.
 const SHOWN_LINES_MAX: usize = 24;
-/// How far back from an answer lines are looked for that nobody has had embedded, since no character answered them.
+/// How many lines before an answer are checked for missing embeddings. A line has none if no
+/// character answered it.
 const UNANSWERED_LINES_MAX: u32 = 100;
 
 pub(crate) struct AnswerTrace {
@@ -60,7 +62,8 @@ impl AnswerTrace {
         }
     }
 
-    /// Call it while the model writes, so that the list is there when the answer is. No answer fails for it.
+    /// Stores the list of recalled lines. Call this while the model writes, so that the list is
+    /// ready when the answer is. A failure is only logged.
     pub(crate) async fn keep_recalled(&self, model: &dyn ChatModel, prompt: &Prompt) {
         let has_any = prompt
             .chat
@@ -69,6 +72,7 @@ impl AnswerTrace {
         let Some(of) = self.of.clone().filter(|_| has_any || self.is_rewritten) else {
             return;
         };
+
         let mut keys = model.relevant_in_sight(prompt).await;
         keys.truncate(SHOWN_LINES_MAX);
         let recall = AnswerRecall { of, keys };
@@ -83,7 +87,8 @@ impl AnswerTrace {
         }
     }
 
-    /// Call it when the model has answered.
+    /// Queues lines for embedding and renews the summary if it is due. Call this once the model has
+    /// answered.
     pub(crate) fn answered(&self, runtime: &Arc<WorldRuntime>, prompt: &Prompt) {
         if let Some(lines) = self.to_embed.clone() {
             self.runner.past.to_embed.add(lines);

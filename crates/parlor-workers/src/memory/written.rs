@@ -10,7 +10,8 @@ use parlor_model::{ConversationId, LineChanges, LineKey, SessionLine, SpeakerRol
 use parlor_ports::memories::PersonMemory;
 use uuid::Uuid;
 
-/// Each is a talk of its own, since they are no neighbours. A correction has the key and the time of its line.
+/// Indexes each entry as a talk of its own, so that entries don't count as neighbours. A correction
+/// has the key and the time of the line that it corrects.
 pub(super) fn written_index(
     search: &MemorySearch,
     memory: &PersonMemory,
@@ -24,6 +25,7 @@ pub(super) fn written_index(
     else {
         return index;
     };
+
     let notes = memory.notes.lines().filter(|note| !note.trim().is_empty());
     let notes = notes.map(|note| {
         (
@@ -32,12 +34,14 @@ pub(super) fn written_index(
             note,
         )
     });
-    // A correction may tell what its line did, which other characters must not hear.
+
+    // A correction may reveal what its line said, which other characters must not hear.
     let is_known = |talk| search.is_alone && !related.contains(talk);
     let marks = forgetting
         .marks_of(person)
         .filter(|mark| mark.talk.is_none_or(is_known));
     let marks = marks.filter_map(|mark| Some((mark.key, mark.at, mark.text.as_deref()?)));
+
     let mut lines = Vec::new();
     for (key, at, text) in notes.chain(marks) {
         let talk = ConversationId(key.0);

@@ -1,8 +1,8 @@
-//! Takes words back from copies in the other set of tables: a chat's branch may have become a room, and so may the
-//! chat whose branches are still chats.
+//! Removes taken-back words from copies of a line in the other set of tables. Such copies exist
+//! when either a chat or one of its branches has become a room.
 //!
-//! No transaction spans both sets. So these copies change first, and if the process dies then, the line itself is
-//! still there to be taken back again.
+//! No transaction spans both sets of tables, so these copies are changed first. If the process then
+//! dies, the original line still exists and can be taken back again.
 
 use parlor_engine::rooms::RoomRules;
 use parlor_model::room::{CHARACTER_SEAT, Room, RoomLine};
@@ -14,9 +14,10 @@ use parlor_ports::sessions::SessionFilter;
 use parlor_ports::store::Store;
 
 /// How many of a person's chats are read at a time.
-const CHATS_AT_ONCE: u32 = 200;
+const CHATS_PER_PAGE: u32 = 200;
 
-/// Makes those copies follow an edit that a line is about to get. Returns false if another change came first.
+/// Applies to those copies an edit that is about to be made to `line`. Returns false if a
+/// concurrent change was committed first.
 pub(super) async fn take_back(
     store: &dyn Store,
     talk: &Room,
@@ -83,7 +84,7 @@ async fn in_chats(
     Ok(true)
 }
 
-/// The owner's chats with the character of the chat that this room was.
+/// Returns the owner's chats with the character that this room had when it was a chat.
 async fn chats_beside(store: &dyn Store, room: &Room) -> PortResult<Vec<Session>> {
     let character = room.member(CHARACTER_SEAT);
     let character = character.and_then(|member| member.character.as_ref());
@@ -94,7 +95,7 @@ async fn chats_beside(store: &dyn Store, room: &Room) -> PortResult<Vec<Session>
     let mut chats = Vec::new();
     let mut after = None;
     loop {
-        let page = store.sessions(&filter, after, CHATS_AT_ONCE).await?;
+        let page = store.sessions(&filter, after, CHATS_PER_PAGE).await?;
         chats.extend(page.items);
         after = page.next;
         if after.is_none() {

@@ -1,4 +1,4 @@
-//! A person says that an alarm about them was false.
+//! Handles a person's report that a crisis alarm about them was false.
 
 use super::{CHANGE_TRIES_MAX, CommandRun, NEAR_LINES, Outcome, TalkTables, busy};
 use parlor_model::room::RoomLine;
@@ -8,7 +8,8 @@ use parlor_ports::talk::command::TalkOutcome;
 use uuid::Uuid;
 
 impl<Tables: TalkTables> CommandRun<'_, Tables> {
-    /// Removes the marks of the person's latest stretch in this talk, and ends the stretch that they are in.
+    /// Removes the marks from the person's latest crisis stretch in this talk, and ends their
+    /// current stretch.
     pub(super) async fn dismiss_alarm(&self) -> Outcome {
         let account = self.visitor.account;
         let talk = self.tables.talk().await?;
@@ -51,10 +52,10 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     }
 }
 
-/// The lines of the person's latest stretch, with the answers to them, newest first. It never reaches back beyond an
-/// alarm that was dismissed before.
+/// Returns the lines of the person's latest stretch and the answers to them, newest first. The
+/// search stops at an alarm that was already dismissed.
 fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[RoomLine]) -> Vec<MessageId> {
-    // A line from a store of an earlier format has no mark.
+    // Lines that were stored in an earlier format have no mark.
     let is_marked = |line: &&RoomLine| {
         line.care.is_some()
             || (line.role == SpeakerRole::User && phrases.recognise(&line.text).is_some())

@@ -1,5 +1,6 @@
-//! Carries out a person's command in a talk of any shape: [`rules`] says what is allowed and what is meant, this
-//! module what it costs and in which order it happens, and the [`TalkTables`] of chats or of rooms write it down.
+//! Runs a person's command in a chat or a room. [`rules`] decides what is allowed and what the
+//! command refers to, this module charges quotas and orders the steps, and [`TalkTables`] stores
+//! the result.
 
 mod across;
 mod false_alarm;
@@ -23,7 +24,7 @@ use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use rules::Deed;
 use uuid::Uuid;
 
-/// Most attempts at a change when others keep committing first.
+/// Maximum number of attempts at a change when concurrent changes keep committing first.
 pub(crate) const CHANGE_TRIES_MAX: usize = 16;
 /// How many nearby lines are searched for a line's answer or its cause, or for one that is not deleted.
 pub(crate) const NEAR_LINES: u32 = 200;
@@ -39,7 +40,7 @@ pub(crate) struct CommandRun<'a, Tables> {
     pub(crate) runner: &'a StepRunner,
     pub(crate) quota: &'a LineQuota,
     pub(crate) visitor: &'a Visitor,
-    /// A new id.
+    /// A fresh id, used if the command needs one and supplies none.
     pub(crate) id: Uuid,
 }
 
@@ -51,6 +52,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         if command != TalkCommand::Stop {
             self.quota.take(self.visitor.account).await?;
         }
+
         match command {
             TalkCommand::Regenerate(line) => self.regenerate(line).await,
             TalkCommand::Continue(line) => {
@@ -78,7 +80,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         seat.ok_or(RoomError::UnknownRoom)
     }
 
-    /// The talk and one of its lines as they are now, if the person may do this to the line.
+    /// Loads the talk and one of its lines, and checks that the person may do `deed` to the line.
     async fn line_for(&self, deed: Deed, id: MessageId) -> Result<(Room, RoomLine), RoomError> {
         let talk = self.tables.talk().await?;
         let found = self.tables.line(id).await?;
@@ -86,7 +88,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Ok((talk, line))
     }
 
-    /// A guest pays for whatever may make a character write, once nothing else speaks against it.
+    /// Charges a guest for a command that may make a character write. Call this after all other
+    /// checks have passed.
     async fn spend_as_guest(&self, talk: &Room) -> Result<(), ChatError> {
         if !self.visitor.is_guest() {
             return Ok(());
@@ -101,9 +104,11 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
             let later = self.tables.heard_after(line.seat, line.order, NEAR_LINES);
             line = rules::to_regenerate(&talk, &line, &later.await?)?.clone();
         }
+
         if line.role == SpeakerRole::Ai {
             return self.rewrite(&talk, line, ChatTask::Answer).await;
         }
+
         self.spend_as_guest(&talk).await?;
         self.tables.answer(&line).await?;
         Ok(TalkOutcome::Answering(line))
@@ -119,11 +124,13 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     async fn go_on(&self, asked: MessageId, to: Option<&str>) -> Outcome {
         let talk = self.tables.talk().await?;
         let seat = self.seat_in(&talk)?;
+
         let said = self.tables.line(SessionLine::answer_id(asked)).await?;
         if said.iter().any(|said| !said.audience.contains(&seat)) {
             let why = "somebody else's line has this id: make a new one";
             return Err(ChatError::Impossible(why).into());
         }
+
         let before = said
             .as_ref()
             .map_or(talk.state.lines + 1, |said| said.order);
@@ -133,6 +140,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         if said.is_some() {
             return Ok(TalkOutcome::GoingOn(last));
         }
+
         let named = to
             .map(|who| self.tables.seat_called(&talk, who))
             .transpose()?;
@@ -140,6 +148,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         if is_open && self.tables.is_being_answered(&talk, &last).await? {
             return Ok(TalkOutcome::Answering(last));
         }
+
         let further = FurtherLine {
             asked,
             last: &last,
@@ -194,7 +203,8 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Err(busy())
     }
 
-    /// New words for a line. In a character's line, `{{char}}` is its speaker.
+    /// Fills in the placeholders in a line's new text. In a character's line, `{{char}}` is its
+    /// speaker.
     fn filled(&self, talk: &Room, line: &RoomLine, text: &str) -> Result<String, RoomError> {
         let seat = self.seat_in(talk)?;
         let to: Vec<_> = [&line.seat].into_iter().chain(&line.to).copied().collect();
@@ -209,6 +219,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 self.quota.admit_branch(self.visitor.account, bytes).await?;
                 self.spend_as_guest(&talk).await?;
             }
+
             if let Some(branch) = self.tables.branch(&talk, &last, copies).await? {
                 return Ok(TalkOutcome::Branched(branch));
             }

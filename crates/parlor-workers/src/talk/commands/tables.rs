@@ -1,4 +1,4 @@
-//! What is left to chats and to rooms when a command is carried out: reading and writing their own tables.
+//! The part of a command that differs between chats and rooms: reading and writing their tables.
 
 use async_trait::async_trait;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
@@ -8,15 +8,17 @@ use parlor_ports::rooms::RoomError;
 
 /// A further line that a person asks for.
 pub(crate) struct FurtherLine<'a> {
-    /// The id of the empty line. That of the character's line is derived from it, as for any answer.
+    /// The id of the person's empty line. The id of the character's line is derived from it, as for
+    /// any answer.
     pub(crate) asked: MessageId,
     /// The latest line that the person heard.
     pub(crate) last: &'a RoomLine,
     pub(crate) speaker: SeatNumber,
 }
 
-/// One talk, opened for one person's command. A write is on disk when it returns, and everybody who may know of it is
-/// notified. One that returns `None` has lost to another change and done nothing.
+/// One talk, opened for one person's command. When a write returns, it is on disk and everybody who
+/// may see it has been notified. A write that returns `None` conflicted with another change and had
+/// no effect.
 #[async_trait]
 pub(crate) trait TalkTables: Sync {
     /// What a branch is made from.
@@ -44,29 +46,29 @@ pub(crate) trait TalkTables: Sync {
         limit: u32,
     ) -> PortResult<Vec<RoomLine>>;
 
-    /// The member whom a name, slug or seat means.
+    /// Resolves a name, slug or seat number to a member's seat.
     fn seat_called(&self, talk: &Room, who: &str) -> Result<SeatNumber, RoomError>;
 
-    /// True if an answer to this line of a person's is on its way.
+    /// Returns true if an answer to this line by a person is pending.
     async fn is_being_answered(&self, talk: &Room, line: &RoomLine) -> PortResult<bool>;
 
-    /// Has a person's line answered.
+    /// Requests an answer to a person's line.
     async fn answer(&self, line: &RoomLine) -> Result<(), RoomError>;
 
-    /// Has a character write its line again ([`ChatTask::Answer`]), or continue it.
+    /// Asks a character to write its line again ([`ChatTask::Answer`]) or to continue it.
     async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError>;
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), RoomError>;
 
     async fn stop(&self) -> Result<(), RoomError>;
 
-    /// Edits a line, and takes the words that it loses out of its copies. Returns the line as it is now.
+    /// Edits a line, and removes the deleted words from its copies. Returns the edited line.
     async fn edit(&self, line: &RoomLine, edit: &LineEdit) -> Result<Option<RoomLine>, RoomError>;
 
-    /// What a branch that ends with this line copies, and how many bytes that is.
+    /// Returns what a branch ending with this line would copy, and its size in bytes.
     async fn copies(&self, talk: &Room, last: &RoomLine) -> Result<(Self::Copies, u64), RoomError>;
 
-    /// Makes the branch, and has `last` answered there if it is the person's.
+    /// Creates the branch. If `last` is the person's line, requests an answer to it there.
     async fn branch(
         &self,
         talk: &Room,
