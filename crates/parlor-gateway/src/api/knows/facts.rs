@@ -1,4 +1,5 @@
-//! Facts in a search: each stands at the start of its trail, as a line that its first witnesses heard.
+//! Finds the facts that match a search. Each becomes the first line of its trail, heard by the
+//! fact's first witnesses.
 
 use chrono::DateTime;
 use parlor_engine::knowledge::{TalkKind, WitnessedLine};
@@ -10,7 +11,7 @@ use parlor_ports::store::Store;
 use std::collections::HashSet;
 use uuid::Uuid;
 
-/// Of the facts that have the words.
+/// Maximum number of matching facts that are traced.
 const TRACED_FACTS_MAX: usize = 100;
 
 #[derive(Default)]
@@ -37,10 +38,12 @@ impl<'a> TracedFacts<'a> {
         let all = of_file
             .map(|fact| Fact::clone(fact))
             .chain(posted.map(Fact::from));
-        // In a mystery, what is no secret is a clue all the same.
+
+        // In a mystery, even a fact that is not secret is a clue, so it is hidden too.
         let mut shown =
             all.filter(|fact| with_secrets || (!fact.is_secret() && world.plot.mystery.is_none()));
         let facts: Vec<_> = shown.by_ref().take(TRACED_FACTS_MAX).collect();
+
         Ok(Self {
             world: Some(world),
             ids: facts.iter().map(|fact| fact.id).collect(),
@@ -49,13 +52,14 @@ impl<'a> TracedFacts<'a> {
         })
     }
 
-    /// True if a line tells one of them, in whatever words.
+    /// Returns true if a line tells one of these facts, however it is worded.
     pub(super) fn is_told_in(&self, plot: &LinePlot) -> bool {
         plot.tellings()
             .any(|telling| telling.by.is_some() && self.ids.contains(&telling.fact))
     }
 
-    /// Adds whom the speaker of `line` has told afterwards.
+    /// Adds a line for each character to whom the speaker of `line` later passed on one of these
+    /// facts.
     pub(super) fn add_gossip(&mut self, line: &WitnessedLine, plot: &LinePlot) {
         let tellings = plot
             .tellings()

@@ -122,6 +122,7 @@ impl Knowledge {
         let has_companions = request
             .file
             .is_some_and(|file| !matches!(CompanionRules::of(file), Ok(None)));
+
         let mut search = LineSearch::new(store, world, &words);
         search.in_world(request.now).await?;
         if let Some(file) = request.file {
@@ -129,6 +130,7 @@ impl Knowledge {
                 .among_facts(file, request.administrator.is_some())
                 .await?;
         }
+
         if let Some(searcher) = request.administrator
             && (has_companions || !store.private_talks(world, 1).await?.is_empty())
         {
@@ -144,6 +146,7 @@ impl Knowledge {
                 search.among_companions().await?;
             }
         }
+
         let (lines, complete) = search.finish();
         let witnesses = witnesses(&lines).into_iter().map(|witness| WitnessShape {
             name: witness.name.to_string(),

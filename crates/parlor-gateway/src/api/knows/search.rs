@@ -20,9 +20,9 @@ use std::time::{Duration, Instant};
 const FOUND_MAX: usize = 5_000;
 /// Maximum number of lines scanned in people's own talks, which are not indexed.
 const PRIVATE_LINES_MAX: u32 = 200_000;
-const READ_AT_ONCE: u32 = 500;
+const PAGE_SIZE: u32 = 500;
 /// Maximum number of batches indexed to catch up before searching.
-const INDEXED_PARTS_MAX: usize = 200;
+const INDEXED_BATCHES_MAX: usize = 200;
 /// How long to wait for lines that can't be indexed here yet, and how often to try.
 const INDEX_WAIT_MAX: Duration = Duration::from_secs(5);
 const INDEX_RETRY_AFTER: Duration = Duration::from_millis(25);
@@ -75,7 +75,8 @@ impl<'a> LineSearch<'a> {
         (lines, self.is_complete && !self.facts.is_cut)
     }
 
-    /// Searches the world's facts. People's talks are searched after this, for the lines that told them too.
+    /// Searches the world's facts. Call this before searching people's talks, so that the lines
+    /// which told these facts are found too.
     pub(super) async fn among_facts(
         &mut self,
         world: &'a World,
@@ -86,14 +87,15 @@ impl<'a> LineSearch<'a> {
         Ok(())
     }
 
-    /// Indexes what was said up to `now`; false if a limit was reached first. In PostgreSQL that may mean waiting: for
-    /// another process that is indexing, or for an older transaction that is still open.
+    /// Indexes what was said up to `now`, and returns false if a limit was reached first. With
+    /// PostgreSQL, this may have to wait for another process that is indexing, or for an older
+    /// transaction that is still open.
     async fn catch_up(&self, now: DateTime<Utc>) -> PortResult<bool> {
         let began = Instant::now();
-        let mut parts = 0;
-        while parts < INDEXED_PARTS_MAX {
-            if self.store.index_words(READ_AT_ONCE).await? > 0 {
-                parts += 1;
+        let mut batches = 0;
+        while batches < INDEXED_BATCHES_MAX {
+            if self.store.index_words(PAGE_SIZE).await? > 0 {
+                batches += 1;
                 continue;
             }
             let unindexed = self.store.unindexed_since().await?;
@@ -111,6 +113,7 @@ impl<'a> LineSearch<'a> {
     /// Searches what the world's characters said to each other up to `now`.
     pub(super) async fn in_world(&mut self, now: DateTime<Utc>) -> PortResult<()> {
         self.is_complete = self.catch_up(now).await?;
+
         let request = SearchRequest {
             worlds: vec![self.world.clone()],
             words: self.words.to_vec(),
@@ -118,7 +121,7 @@ impl<'a> LineSearch<'a> {
         };
         let mut after = None;
         loop {
-            let page = self.store.search(&request, after, READ_AT_ONCE).await?;
+            let page = self.store.search(&request, after, PAGE_SIZE).await?;
             let of_world = page
                 .items
                 .into_iter()
@@ -135,10 +138,10 @@ impl<'a> LineSearch<'a> {
     /// Searches what people's companions said to each other.
     pub(super) async fn among_companions(&mut self) -> PortResult<()> {
         let mut after = None;
-        while self.may_read_on() {
-            let page = self.store.world_messages(self.world, after, READ_AT_ONCE);
+        while self.may_keep_scanning() {
+            let page = self.store.world_messages(self.world, after, PAGE_SIZE);
             let mut page = page.await?;
-            self.private_lines += READ_AT_ONCE;
+            self.private_lines += PAGE_SIZE;
             page.items.retain(|message| self.has_words(&message.text));
             self.unfollowed.extend(page.items);
             self.follow().await?;
@@ -157,10 +160,12 @@ impl<'a> LineSearch<'a> {
             if self.found.contains_key(&key) || !self.has_room() {
                 continue;
             }
+
             self.read_conversation(message.conversation_id).await?;
             let Some(talk) = self.talks.get(&message.conversation_id) else {
                 continue;
             };
+
             let is_line = message.kind == MessageKind::Line;
             // A side thread continues its parent's exchange count from the line that it passes on.
             let exchange = talk.conversation.carried + message.order;
@@ -175,6 +180,7 @@ impl<'a> LineSearch<'a> {
             } else {
                 None
             };
+
             let audience = talk.audiences.get(&message.id).cloned();
             let line = WitnessedLine {
                 id: message.id,
@@ -210,8 +216,9 @@ impl<'a> LineSearch<'a> {
         const ASIDES_MAX: u32 = 16;
         let after = MessageCursor::Order(order.saturating_sub(1));
         let page = self.store.messages(conversation, after, ASIDES_MAX).await?;
-        let is_it = |message: &Message| message.kind == MessageKind::Line && message.order == order;
-        Ok(page.items.into_iter().find(is_it))
+        let is_wanted =
+            |message: &Message| message.kind == MessageKind::Line && message.order == order;
+        Ok(page.items.into_iter().find(is_wanted))
     }
 
     async fn read_conversation(&mut self, id: ConversationId) -> PortResult<()> {
@@ -221,6 +228,7 @@ impl<'a> LineSearch<'a> {
         let Some(conversation) = self.store.conversation(id).await? else {
             return Ok(());
         };
+
         let filter = ConversationFilter {
             parent: Some(id),
             ..ConversationFilter::default()
@@ -229,13 +237,14 @@ impl<'a> LineSearch<'a> {
         let mut side_threads = Vec::new();
         let mut after = None;
         loop {
-            let page = store.conversations(&filter, after, READ_AT_ONCE).await?;
+            let page = store.conversations(&filter, after, PAGE_SIZE).await?;
             side_threads.extend(page.items);
             after = page.next;
             if after.is_none() {
                 break;
             }
         }
+
         let known = KnownConversation {
             conversation,
             audiences: store.audiences(id).await?,
@@ -249,7 +258,7 @@ impl<'a> LineSearch<'a> {
     pub(super) async fn among_people(&mut self, file: Option<&World>) -> PortResult<()> {
         let talks = self.store.private_talks(self.world, PRIVATE_LINES_MAX);
         for id in talks.await? {
-            if !self.may_read_on() {
+            if !self.may_keep_scanning() {
                 break;
             }
             let is_wanted = |line: &RoomLine| {
@@ -305,9 +314,9 @@ impl<'a> LineSearch<'a> {
     }
 
     /// Like `has_room`, but also checks the limit on scanning people's lines.
-    fn may_read_on(&mut self) -> bool {
-        let may = self.private_lines < PRIVATE_LINES_MAX;
-        self.is_complete &= may;
-        self.has_room() && may
+    fn may_keep_scanning(&mut self) -> bool {
+        let is_below_limit = self.private_lines < PRIVATE_LINES_MAX;
+        self.is_complete &= is_below_limit;
+        self.has_room() && is_below_limit
     }
 }
