@@ -1,4 +1,4 @@
-// One's own account: the name, the password, where one is signed in, and what is left after signing out.
+// The user's account: name, password, sign-ins, and what remains after signing out.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { answered, goTo, newcomer, PASSWORD, press, say, signIn, sitDown, yourTalks } from './guest.mjs';
@@ -18,7 +18,7 @@ after(async () => {
 
 const signInForm = (page) => page.getByRole('heading', { level: 2, name: 'Sign in' }).waitFor();
 
-test('after signing out the way back shows nothing of who was here', async () => {
+test('after signing out, the back button shows nothing of the previous user', async () => {
   const page = await member();
   await sitDown(page);
   await say(page, 'This stays between us.');
@@ -47,7 +47,7 @@ test('after signing out the way back shows nothing of who was here', async () =>
   await page.context().close();
 });
 
-test('a new password signs every other browser out at once, and this one stays', async () => {
+test('changing the password signs out every other browser at once, but not this one', async () => {
   const page = await member();
   const elsewhere = await browser.newContext();
   const other = await elsewhere.newPage();
@@ -74,7 +74,7 @@ test('a new password signs every other browser out at once, and this one stays',
   await page.context().close();
 });
 
-test('the account is looked after on a telephone and on a desk, and another name is used', async () => {
+test('the account page works on a phone and a desktop, and a changed name is used', async () => {
   const page = await member();
   const problems = [];
   await goTo(page, 'You');
@@ -108,7 +108,7 @@ test('the account is looked after on a telephone and on a desk, and another name
   await page.context().close();
 });
 
-test('a person can say that nothing of theirs is passed on', async () => {
+test('a person can opt out of gossip', async () => {
   const page = await member();
   await page.goto(`${server.url}/you`);
   const gossip = page.getByRole('switch', { name: 'Characters may pass on what I say' });

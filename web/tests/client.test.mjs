@@ -1,4 +1,4 @@
-// A TypeScript client that is generated from a server's OpenAPI document compiles, and talks.
+// A TypeScript client that is generated from a server's OpenAPI document compiles and works.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -28,9 +28,9 @@ const { data: lines } = await client.GET('/me/sessions/{id}/messages', { params 
 console.log(lines?.items.map(({ role }) => role).join());
 `;
 
-test('a generated client compiles, and talks', async (t) => {
+test('a generated client compiles and can call the server', async (t) => {
   const server = await Server.start(['companions']);
-  // Beside the packages that it imports.
+  // Write it next to the packages that it imports.
   const folder = await mkdtemp(join(packages, '..', '.client-'));
   t.after(() => Promise.all([server.end(), rm(folder, { recursive: true })]));
   await writeFile(join(folder, 'schema.d.ts'), astToString(await openapi(await server.get('/openapi.json'))));

@@ -23,13 +23,13 @@ after(async () => {
   await server?.end();
 });
 
-/** A server with these worlds, in place of the last one. */
+/** Replaces the previous server with one that has these worlds. */
 async function serve(...worlds) {
   await server?.end();
   server = await Server.start(worlds);
 }
 
-/** A page, and the errors in its console. */
+/** Opens a page, and collects the errors in its console. */
 async function open(url) {
   const context = await browser.newContext({ viewport: SIZES[1], reducedMotion: 'reduce' });
   const page = await context.newPage();
@@ -60,7 +60,7 @@ const signUp = (page, username) =>
 const menu = (page) => page.getByRole('navigation', { name: 'Pages' }).getByRole('link');
 const title = (page, name) => page.getByRole('heading', { level: 1, name }).waitFor();
 
-/** A world file of `parlor new`, and the same for signed-in people alone. */
+/** Creates a world file with `parlor new`, and a copy that requires signing in. */
 async function newWorlds() {
   const folder = await mkdtemp(join(tmpdir(), 'parlor-new-'));
   await run(binary, ['new', 'teahouse'], { cwd: folder });
@@ -71,7 +71,7 @@ async function newWorlds() {
   return { teahouse, cellar };
 }
 
-test('a world that is alone is the front page: alive, without an error, with no more in the menu than there is', async () => {
+test('a single world is the front page: live, without errors, and with only the menu entries that apply', async () => {
   const { teahouse, cellar } = await newWorlds();
   const fronts = [
     { world: 'friends', name: 'Central Perk', shows: ['.stage .person', '.transcript .line'] },
@@ -104,7 +104,7 @@ test('a world that is alone is the front page: alive, without an error, with no 
   }
 });
 
-test('a house of several worlds has a live window into each, and one frame for all of them', async () => {
+test('a server with several worlds shows a live preview of each, and all share one frame', async () => {
   await serve('companions', 'friends', 'hogwarts', 'chatlings');
   const page = await open(server.url);
   await title(page, 'A house full of characters.');

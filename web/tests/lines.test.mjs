@@ -1,4 +1,4 @@
-// What a person does with the lines of a talk and with what is remembered, where a model speaks.
+// What a person can do with a talk's lines and with a character's memory when a model is connected.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -44,7 +44,7 @@ after(async () => {
 
 const lastIs = (page, text) => until(text, async () => (await lines(page)).at(-1)?.[1] === text);
 
-test('a line is played, answered anew, continued, edited, stopped, deleted and branched from', async () => {
+test('an answer shows its actions, and can be regenerated, continued, edited, stopped, deleted and branched from', async () => {
   const page = await newcomer(browser, server);
   await press(page, 'Make a character');
   await page.getByLabel('Name', { exact: true }).fill('Orla');
@@ -98,10 +98,10 @@ const MILLER =
 const SMITH =
   'Long ago a smith lived on a hill. She kept seven geese and an old grey horse. Each winter her forge was the only warm place for miles around. Travellers paid for their soup with riddles. Then came a knight without any, ';
 
-/** A line that follows sooner than this is the rest of the first, and the two get one answer. */
+/** A line that follows another within this time counts as its continuation, and the two get one answer. */
 const SAME_BREATH_MS = 1100;
 
-test('help is there on request, and an alarm can be dismissed', async () => {
+test('help is available on request, and an alarm can be dismissed', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);
   await page.getByRole('button', { name: 'Get help' }).click();
@@ -122,7 +122,7 @@ test('help is there on request, and an alarm can be dismissed', async () => {
   await page.context().close();
 });
 
-test('a line that is sent during an answer gets its help at once, stands below that answer, and is said even if its speaker leaves', async () => {
+test('a line sent during an answer gets its help note at once, is shown below that answer, and is stored even if its speaker leaves', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);
   const interrupt = async (first, second, story, answer) => {
@@ -162,7 +162,7 @@ test('a line that is sent during an answer gets its help at once, stands below t
   await page.context().close();
 });
 
-test('a stand-in is replaced, and check-ins end with one click', async () => {
+test('a scripted fallback can be replaced, and check-ins end with one click', async () => {
   const page = await newcomer(browser, server, { viewport: { width: 390, height: 844 } });
   await sitDown(page);
   replies.push(null, 'Bees are small engines.');
@@ -187,7 +187,7 @@ test('a stand-in is replaced, and check-ins end with one click', async () => {
   await page.context().close();
 });
 
-test('single things are corrected, pinned, added and forgotten, and an answer shows what it recalled', async () => {
+test('notebook entries can be corrected, pinned, added and forgotten, and an answer shows what it recalled', async () => {
   const page = await newcomer(browser, server, { viewport: { width: 1280, height: 800 }, timezoneId: 'Pacific/Auckland' });
   await sitDown(page);
   for (const [at, line] of ['I keep bees.', 'I live in Bristol.', 'My sister is called Ottilie.', 'Give me a recipe'].entries()) {

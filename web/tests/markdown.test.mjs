@@ -1,4 +1,4 @@
-// How an answer is drawn. The test writes the answers' frames itself, so that it decides where a piece ends.
+// How an answer is rendered. The test writes the answers' frames itself, so that it decides where a piece ends.
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ import { after, before, test } from 'node:test';
 import { newcomer, press, say, sitDown } from './guest.mjs';
 import { faultsOf, openBrowser, SCHEMES, Server, until, visit } from './support.mjs';
 
-/** What was asked of the host that the answers' pictures and links name. Even a connection without a request counts. */
+/** The requests to the host that the answers' pictures and links point to. Even a connection without a request counts. */
 let connections = 0;
 const elsewhere = createServer((_, response) => response.end('Here.')).on('connection', () => (connections += 1));
 const address = () => `http://127.0.0.1:${elsewhere.address().port}`;
@@ -25,7 +25,7 @@ after(async () => {
   elsewhere.close();
 });
 
-/** A talk in which one line was said, and the means to answer it. */
+/** Opens a talk, says one line, and returns the means to answer it. */
 async function asked(t, options) {
   const page = await newcomer(browser, server, options);
   t.after(() => page.context().close());
@@ -100,10 +100,10 @@ for (const colorScheme of SCHEMES) {
   });
 }
 
-test('code is copied as it was written, also where the page has no TLS', async (t) => {
+test('code is copied exactly as written, even if the page has no TLS', async (t) => {
   const { page, finish } = await asked(t);
   finish(RECIPE);
-  // That is all that differs for a page at a plain http address.
+  // This is the only difference for a page that is served over plain HTTP.
   await page.evaluate(() => Object.defineProperty(navigator, 'clipboard', { value: undefined }));
   await press(page, 'Copy code');
   await page.locator('button:focus', { hasText: 'Copied' }).waitFor();
@@ -140,7 +140,7 @@ const LONG = [
 ];
 
 for (const [what, start, part, selector] of LONG) {
-  test(`while 40,000 characters in ${what} come, what is finished is left alone, and a frame draws once`, async (t) => {
+  test(`while 40,000 characters in ${what} stream in, finished blocks are not rendered again, and each frame renders once`, async (t) => {
     const { page, piece } = await asked(t);
     const opening = start + part.repeat(100);
     piece(opening);
@@ -168,7 +168,7 @@ for (const [what, start, part, selector] of LONG) {
   });
 }
 
-test('Home does without the reader of Markdown, also for somebody who has a talk to go on with', async () => {
+test('Home does not load the Markdown parser, even for a user with a talk to resume', async () => {
   const page = await newcomer(browser, server);
   const hasReader = async (one) => {
     const scripts = await one.evaluate(() => performance.getEntriesByType('resource').flatMap(({ name }) => (name.endsWith('.js') ? name : [])));

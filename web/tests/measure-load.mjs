@@ -7,7 +7,7 @@
 import { openBrowser } from './support.mjs';
 
 const LINE = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
-/** What a character says or is introduced by. */
+/** Selects a character's line or introduction. */
 const FIRST_LINE = '.transcript .speech, .window .by, .introductions .speech, .portrait .speech, .now .column .speech';
 
 function watch(selector) {

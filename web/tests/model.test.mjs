@@ -14,7 +14,7 @@ const SIZES = [
   { width: 390, height: 844 },
 ];
 
-/** The paths that were asked of the stand-in: an Ollama, and under /v1 a provider that wants a key. */
+/** The paths requested from the stub, which acts as Ollama and, under /v1, as a provider that requires a key. */
 const asked = [];
 let ending = 'stop';
 const provider = createServer(async (request, response) => {
@@ -98,7 +98,7 @@ test('a local model is connected in one click, and answers the next line of the 
   assert.deepEqual(page.faults, []);
 });
 
-test('a wrong key gets the reason; the right one a list, a test, and a model that is there after a restart', async (t) => {
+test('a wrong key is explained, and the right key lists, tests and connects a model that survives a restart', async (t) => {
   const server = await start(t, ['friends']);
   const page = await visit(browser, `${server.url}/ops`, { colorScheme: 'dark' });
   await offer(page).waitFor();
@@ -133,7 +133,7 @@ test('a wrong key gets the reason; the right one a list, a test, and a model tha
   assert.deepEqual(page.faults, []);
 });
 
-test('the operator is told that a flag wins, and a visitor is offered nothing', async (t) => {
+test('the operator is told that a flag takes precedence, and a visitor is offered nothing', async (t) => {
   const server = await start(t, ['friends'], ['--llm', 'none']);
   const page = await visit(browser, server.url);
   await offer(page).waitFor();
@@ -149,7 +149,7 @@ test('the operator is told that a flag wins, and a visitor is offered nothing', 
   assert.equal(await offer(visitor).count(), 0);
 });
 
-test('what is watched stays scripted, and is called so, until the operator switches the model on', async (t) => {
+test('watched conversations stay scripted, and are labelled so, until the operator switches the model on', async (t) => {
   const server = await Server.start(['friends'], ['--no-start'], { PARLOR_LLM_LOCAL__OLLAMA: address() });
   t.after(() => server.end());
   const page = await visit(browser, server.url);

@@ -18,7 +18,7 @@ after(async () => {
 });
 
 const button = (page, name) => page.getByRole('button', { name, exact: true });
-/** The texts that don't fit: by any width, or by a line. */
+/** Finds texts that overflow: horizontally by any amount, or vertically by a line. */
 const cut = (locator) => locator.evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 8).map((one) => one.textContent));
 
 test('the operator opens a world on Home, finds it after a restart, and closes it; a visitor is offered none', async () => {
@@ -71,7 +71,7 @@ test('an invitation names its host and characters, and asks a guest for a name',
   await Promise.all([host, guest].map((page) => page.context().close()));
 });
 
-test('a guest is asked for a name, may talk without one, and has it at once in the open talk', async () => {
+test('a guest is asked for a name, may talk without one, and a given name is used at once in the open talk', async () => {
   const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
   await press(page, 'Talk with Ross');
   const question = page.getByLabel('What should they call you?');
@@ -92,7 +92,7 @@ test('a guest is asked for a name, may talk without one, and has it at once in t
   await page.context().close();
 });
 
-test('a guest who signs up has heard their own talk', async () => {
+test('after a guest signs up, their earlier lines are not marked as unheard', async () => {
   const page = await visit(browser, `${server.url}/talks?world=friends&with=ross`, CALM);
   await press(page, 'Talk with Ross');
   await say(page, 'Hello, Ross.');
@@ -116,7 +116,7 @@ test('a guest sees what is remembered of them', async () => {
   await page.context().close();
 });
 
-test('Talks offers the operator to make a character; a visitor is told what that takes', async () => {
+test('Talks lets the operator make a character, and tells a visitor what is required', async () => {
   const stranger = await visit(browser, `${server.url}/talks`, PHONE);
   const offer = stranger.getByRole('link', { name: 'Make a character' });
   await offer.waitFor();
@@ -133,7 +133,7 @@ test('Talks offers the operator to make a character; a visitor is told what that
   await Promise.all([stranger, operator, visitor].map((page) => page.context().close()));
 });
 
-test('a character of one’s own can be made, and a click on them resumes the talk', async () => {
+test('a user can make a character, and clicking on it resumes the talk', async () => {
   const page = await newcomer(browser, server, CALM);
   await goTo(page, 'You');
   await press(page, 'Make a character');

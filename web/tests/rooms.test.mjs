@@ -21,7 +21,7 @@ const said = (page, text) => page.locator('li.line.said:not(.ai)', { hasText: te
 const seat = (page, list, name) => page.getByRole('list', { name: list }).getByText(name, { exact: true });
 const seated = (page) => page.getByText('At the table with').waitFor();
 
-/** A conversation of the world, once something was said in it. */
+/** Returns a conversation in the world, once something has been said in it. */
 async function conversation() {
   const { conversationId: id } = await server.start();
   const first = await until('a line', async () => (await server.get(`/api/conversations/${id}/messages`)).items.find(({ kind }) => kind === 'line'));
@@ -92,12 +92,12 @@ test('two people share a room, and each gets only what they were there to hear',
   await bob.getByRole('heading', { name: 'You have no seat at this table' }).waitFor();
   await bob.goto(link);
   await bob.getByRole('heading', { name: 'This invitation is no longer valid' }).waitFor();
-  // The browser complains of each attempt to reach the server that was killed.
+  // The browser logs an error for each attempt to reach the server that was killed.
   assert.deepEqual([...ann.faults, ...bob.faults].filter((fault) => !fault.startsWith('WebSocket connection')), []);
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
-test('open pages lose the lines of a deleted account, and the link that a removal has ended', async () => {
+test('open pages drop the lines of a deleted account, and an invitation link that a removal has revoked', async () => {
   const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
   await press(ann, 'A table for several');
   await ann.getByRole('checkbox', { name: /^Ross/ }).check();
@@ -126,7 +126,7 @@ test('open pages lose the lines of a deleted account, and the link that a remova
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
-test('looking at a conversation opens no connection; joining in does, as a guest, with all that a talk offers', async () => {
+test('viewing a conversation opens no connection, and a guest who joins in gets all the features of a talk', async () => {
   const { id, first } = await conversation();
   const page = await visit(browser, `${server.url}/conversations`, { reducedMotion: 'reduce' });
   const sockets = [];
@@ -159,7 +159,7 @@ test('looking at a conversation opens no connection; joining in does, as a guest
   await page.context().close();
 });
 
-test('a line leads to who knows it and back, and bonds are a drawing and a table', async () => {
+test('a line links to who knows it and back, and bonds are shown as a graph and a table', async () => {
   const { id, first } = await conversation();
   const page = await visit(browser, `${server.url}/conversations/${id}`, PHONE);
   await page.locator(`#m-${first.id}`).getByRole('button').click();

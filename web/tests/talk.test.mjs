@@ -1,4 +1,4 @@
-// The same deeds in a chat and at a table, and how the one becomes the other.
+// The same actions in a chat and in a room, and how a chat becomes a room.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -10,7 +10,7 @@ import { faultsOf, openBrowser, QUIET, Server, until } from './support.mjs';
 const DESK = { reducedMotion: 'reduce' };
 const PHONE = { ...DESK, viewport: { width: 390, height: 844 } };
 
-/** What the model was asked for its answers. Each has its own number. */
+/** The requests for answers that the model received. Each answer has its own number. */
 const prompts = [];
 const model = createServer(async (request, response) => {
   if (request.method !== 'POST') return response.writeHead(404).end();
@@ -38,7 +38,7 @@ const openSheet = (page) => page.getByRole('button', { name: /^This talk/ }).cli
 const idOf = (page) => page.url().split('/').at(-1);
 const NEWCOMER_KNOWS_NOTHING = /table for several now.*knows nothing of what was said before/;
 
-/** A page of somebody who has made Orla, whose card has two greetings. */
+/** Opens a page for a user who has made Orla, whose card has two greetings. */
 async function withOrla(options) {
   const page = await newcomer(browser, server, options);
   const data = { name: 'Orla', system_prompt: 'An innkeeper.', greeting: 'You are late.', card: { alternate_greetings: ['We are closed.'] } };
@@ -106,7 +106,7 @@ for (const [kind, options] of [['chat', DESK], ['room', PHONE]]) {
   });
 }
 
-test('a greeting that is chosen before there is a talk opens it', async () => {
+test('choosing a greeting before the talk exists creates the talk', async () => {
   const page = await withOrla(PHONE);
   await sitDown(page, 'Orla');
   await press(page, 'The next greeting');
@@ -119,7 +119,7 @@ test('a greeting that is chosen before there is a talk opens it', async () => {
   await page.context().close();
 });
 
-test('a chat with Rachel becomes a room by an invitation, and the newcomer reads nothing of it', async () => {
+test('a chat with Rachel becomes a room through an invitation, and the newcomer can’t read the earlier chat', async () => {
   const ann = await newcomer(browser, server, PHONE);
   await ann.goto(`${server.url}/worlds/friends/people/rachel`);
   await press(ann, 'Talk with them');
@@ -158,7 +158,7 @@ test('a chat with Rachel becomes a room by an invitation, and the newcomer reads
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
-test('a chat becomes a room by a second character, in every tab, and a seat’s notebook has check-ins', async () => {
+test('adding a second character turns a chat into a room in every tab, and a seat’s notebook has check-ins', async () => {
   const page = await newcomer(browser, server, DESK);
   await page.goto(`${server.url}/talks?world=friends&with=rachel`);
   await press(page, 'Talk with Rachel');

@@ -1,4 +1,4 @@
-// What language models cost, on the page of operations.
+// What language models cost, on the Operations page.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -26,7 +26,7 @@ async function provider(t) {
   return `openai:wren@http://127.0.0.1:${server.address().port}/v1`;
 }
 
-test('the operator sees what a world for people costs, and others are told that it is hidden', async (t) => {
+test('the operator sees what a chat world costs, and others are told that it is hidden', async (t) => {
   const prices = await worldFile('settings', '[prices]\n"openai:wren" = { in = 2.0, out = 10.0, cache_read = 0.5 }\n');
   const server = await Server.start(['companions'], ['--no-start', '--llm', await provider(t), '--config', prices], QUIET);
   t.after(() => server.end());

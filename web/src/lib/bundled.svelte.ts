@@ -27,7 +27,10 @@ class Bundled {
     });
   }
 
-  /** The world to open before a character can be made; null if that needs none, or there is none. */
+  /**
+   * The world to open before a character can be made. Null if a world with chat is already open, or
+   * none is available.
+   */
   get forCharacters(): BundledWorld | null {
     if (worlds.all?.some(hasChat)) return null;
     return this.all.find(({ talk }) => talk === 'chat') ?? null;
@@ -54,7 +57,8 @@ class Bundled {
   }
 
   async #load(): Promise<void> {
-    // If this fails the list stays as it was; the page says elsewhere that the server is away.
+    // If this fails, the list is unchanged. The page reports elsewhere that the server is
+    // unreachable.
     const list = await ask(client.GET('/api/bundled-worlds')).catch(() => null);
     if (list) this.all = list.items.filter(({ fixed }) => !fixed);
     this.isKnown = true;

@@ -13,26 +13,26 @@ const closed = world({ access: 'session', stage: 'map' });
 const all = [table, map, chat, nest, closed];
 
 describe('a world', () => {
-  it('shows its stage, or its portraits where one may not listen', () => {
+  it('shows its stage, or only its portraits if the visitor may not listen', () => {
     expect(all.map(stageOf)).toEqual(['table', 'map', 'wall', 'nest', 'wall']);
     expect(all.map(isWatched)).toEqual([true, true, false, false, false]);
   });
 
-  it('shows itself to an administrator, but for what people say in private', () => {
+  it('shows an administrator everything except what people say in private', () => {
     const operated = all.map((one) => ({ ...one, mayOperate: true }));
     expect(operated.map(stageOf)).toEqual(['table', 'map', 'wall', 'nest', 'map']);
     expect(operated.map(isWatched)).toEqual([true, true, false, false, true]);
   });
 });
 
-it('the menu has nothing that the server lacks', () => {
+it('the menu has no entries for features that the server lacks', () => {
   expect(menuOf([table])).toEqual(['home']);
   expect(menuOf([nest])).toEqual(['home', 'you']);
   expect(menuOf([chat])).toEqual(['home', 'talks', 'you']);
   expect(menuOf(all)).toEqual(['home', 'worlds', 'talks', 'you']);
 });
 
-it('a visitor reads no setting, route or command', () => {
+it('error messages for visitors mention no setting, route or command', () => {
   const told = (status: number, detail: string): string => plainly(new Refusal('any', status, detail));
   expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('Sign in to see this.');
   expect(told(409, 'nobody is there: parlor run bot')).toBe('That is not possible here.');

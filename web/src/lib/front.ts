@@ -11,7 +11,7 @@ export const hasChat = (world: World): boolean => world.routing.answers !== null
 /** The visitor may read what is said there. */
 export const mayEnter = (world: World): boolean => world.access === 'open' || world.mayOperate;
 
-/** Its stage shows each person what is theirs. */
+/** Its stage shows each person their own nest or case. */
 const isPersonal = (world: World): boolean => world.stage === 'nest' || world.stage === 'case';
 
 /** What the world shows now. A visitor who may not listen sees only its portraits. */

@@ -22,7 +22,7 @@ export interface Table {
 /** A path: the position at fraction `t` (0 to 1) along it. */
 export type Way = (t: number) => Point;
 
-/** Across the table, bent towards its middle: what everybody may see. */
+/** A path across the table, bent towards its middle, for lines that everybody may hear. */
 export function acrossTable(from: Point, to: Point, table: Table): Way {
   const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
   const bend = {
@@ -32,7 +32,7 @@ export function acrossTable(from: Point, to: Point, table: Table): Way {
   return (t) => quadratic(from, bend, to, t);
 }
 
-/** Around the outside, behind the chairs: what the others must not see. */
+/** A path around the outside, behind the chairs, for whispers. */
 export function behindBacks(from: Point, to: Point, table: Table): Way {
   const a = polar(from, table);
   const b = polar(to, table);
@@ -51,7 +51,7 @@ export function behindBacks(from: Point, to: Point, table: Table): Way {
   };
 }
 
-/** Away from the table, to nobody at it: an aside. */
+/** A path away from the table, for an aside. */
 export function toTheAudience(from: Point, table: Table): Way {
   const { angle } = polar(from, table);
   const end = {

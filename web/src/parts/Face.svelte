@@ -14,7 +14,10 @@
   let { name, size, plain = false, picture: own }: Props = $props();
 
   const offered = offeredPictures();
-  /** Undefined while it is being looked up: no face is generated for somebody who may have one. */
+  /**
+   * Undefined while the picture is being looked up, so that no face is generated for somebody who
+   * may have one.
+   */
   const card = $derived(plain ? undefined : (own ?? offered)(name));
   // A cached face shows at once, without flicker.
   let picture = $state(untrack(() => (card === undefined ? null : known(name, card))));
@@ -23,7 +26,7 @@
     const drawn = from === undefined ? null : known(wanted, from);
     picture = drawn;
     if (drawn !== null || from === undefined) return;
-    // Without its picture a face still has its initials.
+    // If the picture fails to load, the face shows initials.
     let isCurrent = true;
     portrait(wanted, from).then(
       (painted) => isCurrent && (picture = painted),
@@ -54,7 +57,7 @@
     width: 100%;
     height: 100%;
   }
-  /* As it came, for the moment until it is cut out. */
+  /* The original image, shown briefly until the cropped one is ready. */
   .uncut {
     width: var(--size);
     height: var(--size);

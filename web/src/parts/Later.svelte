@@ -12,7 +12,7 @@
 
   const wanted = $derived(load);
   let loaded = $state.raw<{ by: Load; Part: Component<Props> | null } | null>(null);
-  let isStillAway = $state(false);
+  let isStillUnreachable = $state(false);
 
   $effect(() => {
     const by = wanted;
@@ -29,9 +29,9 @@
 
   /** A browser never retries a file that failed, and with the server down a reload would show its own error page. */
   async function reload(): Promise<void> {
-    const isThere = await fetch('/health').then(({ ok }) => ok, () => false);
-    if (isThere) location.reload();
-    else isStillAway = true;
+    const isReachable = await fetch('/health').then(({ ok }) => ok, () => false);
+    if (isReachable) location.reload();
+    else isStillUnreachable = true;
   }
 </script>
 
@@ -45,7 +45,7 @@
       urgent
       level={as === 'page' ? 1 : 2}
       title={as === 'sheet' ? 'This can’t be opened' : 'This page can’t be loaded'}
-      text={isStillAway ? 'The server is still unreachable. Try again in a moment.' : 'The server can’t be reached, or it was updated since this page was opened.'}
+      text={isStillUnreachable ? 'The server is still unreachable. Try again in a moment.' : 'The server can’t be reached, or it was updated since this page was opened.'}
       action="Load again"
       onaction={reload}
     />

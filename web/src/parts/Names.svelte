@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** All of them, as a sentence lists them. Each keeps its own direction of writing. */
+  /** Lists the names as in a sentence: "A, B and C". Each name keeps its own writing direction. */
   let { names }: { names: readonly string[] } = $props();
 </script>
 

@@ -3,15 +3,15 @@
 
   interface Props {
     label: string;
-    /** What the server has. */
+    /** The value that is stored on the server. */
     isOn: boolean;
-    /** What that means. */
+    /** A sentence that explains the current value. */
     meaning: string;
     save: (isOn: boolean) => Promise<unknown>;
   }
   let { label, isOn, meaning, save }: Props = $props();
 
-  /** Shows a choice until the server has answered. */
+  /** Shows the user's choice while the server's response is pending. */
   let isChosen = $derived(isOn);
   let failure = $state<string | null>(null);
 

@@ -13,7 +13,7 @@
 
   let { world }: { world: World } = $props();
 
-  /** What a visitor notices of a mechanic. */
+  /** Describes each mechanic as a visitor experiences it. */
   const CUSTOMS: Record<string, string> = {
     gossip: 'What one hears may be passed on behind somebody’s back.',
     aside: 'Somebody comments from the side, and nobody answers.',

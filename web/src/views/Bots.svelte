@@ -17,7 +17,7 @@
   const filter = $derived({ name: router.query.get('name') ?? '', after: router.query.get('after') ?? '' });
   let directory = $state.raw<Directory | null>(null);
   let typed = $state(router.query.get('name') ?? '');
-  /** Where the pages before this one began. */
+  /** The cursors of the previous pages. */
   let before = $state.raw<readonly string[]>([]);
 
   $effect(() => {

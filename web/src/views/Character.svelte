@@ -25,7 +25,7 @@
   );
   const profile = $derived(answer.value);
   const character = $derived(profile?.character);
-  // A character who is shared by link is in no cast.
+  // A character who is shared by link is not in the cast, so their picture comes from the profile.
   const own = $derived(picturesOf(at, character ? [character] : []));
 
   offerPictures((name) => (name === character?.name ? (own.get(name) ?? null) : casts.picture(at, name)));

@@ -208,7 +208,7 @@
   .state:not(:empty) {
     padding-top: var(--s3);
   }
-  /* Takes no room, so that nothing moves when there is something in it. */
+  /* Has no height, so that nothing moves when the button appears. */
   .fresh {
     position: sticky;
     top: 4rem;

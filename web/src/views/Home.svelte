@@ -10,7 +10,7 @@
   import WorldWindow from '../parts/home/WorldWindow.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
 
-  /** Home, or the list of worlds: the same windows, there with more about each. */
+  /** Home, or the list of worlds. Both show the same cards, but the list gives more detail. */
   let { all, isHome }: { all: readonly World[]; isHome: boolean } = $props();
 
   const [what, ...how] = WELCOME.split(/(?<=\.) /);

@@ -50,7 +50,7 @@
   </dl>
   <Faults mayOperate={desk.worlds.some(({ mayOperate }) => mayOperate)} />
   <Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />
-  <Roles list={desk.roles} error={desk.errors.roles} onset={(id, wish) => desk.setRole(id, wish).catch((e) => Promise.reject(new Error(describe(e))))} />
+  <Roles list={desk.roles} error={desk.errors.roles} onset={(id, action) => desk.setRole(id, action).catch((e) => Promise.reject(new Error(describe(e))))} />
   <DeadLetters worlds={desk.worlds} />
   <Storage />
   <Usage />

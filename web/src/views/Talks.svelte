@@ -37,7 +37,7 @@
     const [list, people] = [talkList(), gallery()];
     if (isKnown) untrack(() => void Promise.all([list.load(), worlds.all?.some(hasChat) && people.load()]));
   });
-  // A talk that is left may have lines that the list does not know of.
+  // Reload the list after leaving a talk, which may have new lines.
   let wasOpen = false;
   $effect(() => {
     void current;

@@ -9,13 +9,14 @@
   import Home from './Home.svelte';
   import World from './World.svelte';
 
-  // Home and all that is inside a world: what is shown depends on which worlds this server has.
+  // Routes Home and every page inside a world. What is shown depends on which worlds this server
+  // has.
   const conversation = () => import('./Conversation.svelte');
   const everywhere = () => import('./AllConversations.svelte');
 
   const route = $derived(router.route);
   const asked = $derived(router.query.get('world'));
-  /** The world that the address names or stands for. */
+  /** The world that the URL names or implies. */
   const name = $derived.by(() => {
     if ('world' in route) return route.world;
     if (route.view === 'chatroom') return asked ?? worlds.all?.find(hasCompanions)?.name ?? '';

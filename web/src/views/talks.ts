@@ -1,4 +1,4 @@
-// The views of talks and of the person who talks. Each is loaded on demand.
+// The views for talks, search, invitations and the user's account. Each is loaded on demand.
 
 import type { Component } from 'svelte';
 import type { View } from '../lib/route';

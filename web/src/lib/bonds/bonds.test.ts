@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type Edge, edgesOf, strongest } from './graph';
 import { NODE_PX, placesOf } from './layout';
 
-/** Everybody speaks to some others, the first ones most. */
+/** Builds edges in which everybody speaks to three others. Earlier edges have more lines. */
 const edgesAmong = (count: number): Edge[] =>
   Array.from({ length: 3 * count }, (_, at) => ({
     from: `c${at % count}`,
@@ -30,7 +30,7 @@ describe('the drawing of bonds', () => {
     [4, 12, { w: 356, h: 480 }],
     [40, 11, { w: 356, h: 480 }],
     [400, 24, { w: 760, h: 470 }],
-  ])('of %i characters has the strongest, each within the sheet and apart from the others', (count, namesMax, sheet) => {
+  ])('of %i characters keeps the strongest bonds, with every face inside the sheet and none overlapping', (count, namesMax, sheet) => {
     const all = edgesAmong(count);
     const { names, edges } = strongest(all, namesMax, 3 * namesMax);
     expect(names).toHaveLength(Math.min(count, namesMax));

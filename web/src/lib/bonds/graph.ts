@@ -1,4 +1,4 @@
-// Who speaks to whom in a world: the bonds of a time, and the strongest of them.
+// Who speaks to whom in a world: the bonds in a period, and the strongest of them.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
@@ -20,7 +20,9 @@ export type Tone = 'warm' | 'even' | 'cool';
 
 /** Warmth closer to the usual than this is neither warm nor cool. */
 const EVEN_WITHIN = 0.07;
-/** What small talk scores. Beyond it a cast is really warm, even if all of it is. */
+/**
+ * The warmth of small talk. A cast that scores higher counts as warm, even if all its members do.
+ */
 const USUAL_WARMTH_MAX = 0.2;
 
 export async function askBonds(world: string, every: Every | null): Promise<BondGraph> {
@@ -32,7 +34,10 @@ export async function askBonds(world: string, every: Every | null): Promise<Bond
 export const graphMlPath = (world: string, every: Every | null): string =>
   `/api/worlds/${encodeURIComponent(world)}/bonds?format=graphml${every === null ? '' : `&every=${every}`}`;
 
-/** The warmth of an ordinary line in this world. Everyday words score above zero, so against zero all would be warm. */
+/**
+ * The warmth of an ordinary line in this world. Everyday words score above zero, so every bond
+ * would look warm if zero were the baseline.
+ */
 function usualWarmth(bonds: BondGraph['bonds']): number {
   const lines = bonds.reduce((sum, bond) => sum + bond.lines, 0);
   const mean = bonds.reduce((sum, bond) => sum + (bond.warmth * bond.lines) / lines, 0);
@@ -48,7 +53,10 @@ function toneOf(aboveUsual: number): Tone {
 export const periodsOf = ({ bonds }: BondGraph): string[] =>
   [...new Set(bonds.flatMap(({ periods }) => periods.map(({ start }) => start)))].sort();
 
-/** The edges of the period with this start, or of all the time; most lines first. */
+/**
+ * The edges of the period with this start, or of all time if it is null, sorted by most lines
+ * first.
+ */
 export function edgesOf({ bonds }: BondGraph, start: string | null): Edge[] {
   const usual = usualWarmth(bonds);
   const edges = bonds.flatMap((bond) => {

@@ -44,7 +44,7 @@ function pull(nodes: Node[], edges: readonly Omit<Edge, 'tone'>[]): void {
     .tick(PULL_TICKS);
 }
 
-/** Fills the sheet in one direction. */
+/** Scales the nodes to fill the sheet along one axis. */
 function stretch(nodes: Node[], axis: 'x' | 'y', lengthPx: number): void {
   const values = nodes.map((node) => node[axis]);
   const [least, span] = [Math.min(...values), Math.max(...values) - Math.min(...values)];

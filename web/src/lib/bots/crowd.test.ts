@@ -17,7 +17,7 @@ const bot = (name: string, since = '2026-01-31T11:00:00Z'): Bot => ({
 const state = (guests: readonly Guest[]): string[] =>
   guests.map(({ name, fresh, goneAt }) => `${name}${fresh ? ' came' : ''}${goneAt === null ? '' : ' gone'}`);
 
-test('who has just come is marked, and who has gone stays for a moment', () => {
+test('a bot that has just joined is marked, and one that has left stays listed briefly', () => {
   const first = meet([], [bot('abc'), bot('def')], false, NOON);
   expect(state(first)).toEqual(['abc', 'def']);
   const second = meet(first, [bot('def'), bot('eve', '2026-01-31T11:59:58Z')], false, NOON + 2_000);
@@ -26,12 +26,12 @@ test('who has just come is marked, and who has gone stays for a moment', () => {
   expect(state(later)).toEqual(['def', 'eve']);
 });
 
-test('who was only moved to the next page has not gone', () => {
+test('a bot that was pushed to the next page is not marked as gone', () => {
   const before = meet([], [bot('abc'), bot('def')], true, NOON);
   expect(state(meet(before, [bot('aaa'), bot('abc')], true, NOON))).toEqual(['aaa', 'abc']);
 });
 
-test('who comes back is there again', () => {
+test('a bot that returns is listed as present again', () => {
   const gone = meet(meet([], [bot('abc'), bot('def')], false, NOON), [bot('def')], false, NOON);
   expect(state(meet(gone, [bot('abc'), bot('def')], false, NOON))).toEqual(['abc', 'def']);
 });

@@ -30,7 +30,7 @@ export class Directory {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #name = '';
   #after = '';
-  #turn = 0;
+  #latestRequest = 0;
 
   constructor(readonly world: string) {}
 
@@ -43,24 +43,24 @@ export class Directory {
   }
 
   leave(): void {
-    this.#turn += 1;
+    this.#latestRequest += 1;
     clearTimeout(this.#timer);
   }
 
   async #round(): Promise<void> {
     clearTimeout(this.#timer);
-    this.#turn += 1;
-    const mine = this.#turn;
+    this.#latestRequest += 1;
+    const request = this.#latestRequest;
     if (!document.hidden) {
       const { world } = this;
-      const wish = { world, name: this.#name, cursor: this.#after, limit: PAGE };
+      const query = { world, name: this.#name, cursor: this.#after, limit: PAGE };
       try {
         const [bots, talks, stats] = await Promise.all([
-          questions.directory(wish),
+          questions.directory(query),
           questions.conversations({ world, status: 'ACTIVE', limit: TALKS_ASKED }),
           questions.stats(world),
         ]);
-        if (mine !== this.#turn) return;
+        if (request !== this.#latestRequest) return;
         this.guests = meet(this.guests ?? [], bots.items, bots.nextCursor !== null, Date.now());
         this.next = bots.nextCursor;
         this.count = bots.count;
@@ -69,7 +69,7 @@ export class Directory {
         this.stats = stats;
         this.error = null;
       } catch (error) {
-        if (mine !== this.#turn) return;
+        if (request !== this.#latestRequest) return;
         this.error = plainly(error);
       }
     }

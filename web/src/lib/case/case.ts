@@ -28,7 +28,10 @@ export async function gather(world: World, suspects: string[]): Promise<string> 
   return to.room((known ?? (await rooms.create({ world: world.name, characters: suspects, title: 'All the suspects' }))).id);
 }
 
-/** A case is what was said in its talks, so it goes with them. */
+/**
+ * Resets a case by deleting the player's talks in its world, since the case consists of what was
+ * said in them.
+ */
 export async function startOver(world: World): Promise<void> {
   for (const { id } of await ownRooms(world)) await rooms.delete(id);
   let cursor: string | null = null;

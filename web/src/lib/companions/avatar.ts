@@ -29,7 +29,7 @@ export function hashOf(name: string): number {
   return (hash ^ (hash >>> 12)) >>> 0;
 }
 
-/** MurmurHash3's last step: names that differ in a letter differ in everything. */
+/** The finaliser of MurmurHash3, so that names which differ by one letter get unrelated hashes. */
 function mixed(hash: number): number {
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);

@@ -23,7 +23,10 @@ export type Candidate = Schemas['Candidate'];
 /** The conversation on the stage, and ten earlier ones. */
 const TALKS = 11;
 const NOTICES = 4;
-/** How long to poll for a newcomer's first conversation. It comes soon after moving in, if the day has room for it. */
+/**
+ * How long to poll for a newcomer's first conversation. It starts soon after moving in, unless the
+ * day's limit is reached.
+ */
 const FIRST_TALK_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 1_000;
 
@@ -92,7 +95,7 @@ export class Companions {
     }
   }
 
-  /** It was heard to its end. */
+  /** Marks a conversation as read. */
   async read(talk: Talk): Promise<void> {
     if (talk.readAt) return;
     const at = new Date().toISOString();

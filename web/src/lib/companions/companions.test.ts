@@ -12,11 +12,11 @@ const talk = (texts: string[]): Talk =>
     messages: texts.map((text, i) => ({ id: `${i}`, order: i + 1, from: i % 2 ? 'Pip' : 'Ember', to: [], text, sentiment: 0 })),
   }) as unknown as Talk;
 
-describe('a conversation that is played', () => {
+describe('the playback of a conversation', () => {
   beforeEach(() => vi.useFakeTimers());
   afterEach(() => vi.useRealTimers());
 
-  it('types for a second before each line, then leaves time to read', () => {
+  it('shows typing for a second before each line, then leaves time to read', () => {
     const ends = vi.fn();
     const playback = new Playback(talk(['One.', 'Two.']), ends);
     playback.play();
@@ -33,7 +33,7 @@ describe('a conversation that is played', () => {
     expect([ends.mock.calls.length, playback.running]).toEqual([1, false]);
   });
 
-  it('can be skipped, replayed, paused and gone on with', () => {
+  it('can be skipped, replayed, paused and resumed', () => {
     const ends = vi.fn();
     const playback = new Playback(talk(['One.', 'Two.', 'Three.']), ends);
     playback.play();
@@ -61,7 +61,7 @@ describe('a conversation that is played', () => {
 });
 
 describe('how a companion looks', () => {
-  it('is always the same, of one sort for a character, and its own for each creature', () => {
+  it('is stable, has the shape of its character, and differs between creatures', () => {
     expect(looksOf('ember', 'a')).toEqual(looksOf('ember', 'a'));
     const copies = Array.from({ length: 8 }, (_, i) => looksOf('ember', `f0a1b2c3-0000-4000-8000-00000000000${i}`));
     expect(new Set(copies.map((looks) => JSON.stringify(looks))).size).toBe(copies.length);
@@ -78,7 +78,7 @@ describe('how a companion looks', () => {
 });
 
 describe('a week of moods', () => {
-  it('has seven days that end today, each with the last mood of it', () => {
+  it('has seven days ending today, each with its last mood', () => {
     const now = new Date(2026, 10, 27, 19, 0);
     const at = (days: number, hour: number): string => new Date(2026, 10, 27 - days, hour).toISOString();
     const days = week(
@@ -96,7 +96,7 @@ describe('a week of moods', () => {
   });
 });
 
-describe('several of a kind', () => {
+describe('several companions of one kind', () => {
   const ids = (count: number): string[] => Array.from({ length: count }, (_, i) => `creature-${count}-${i}`);
 
   it.each([2, 8, 9, 64])('each have a mark of their own: %i', (count) => {
@@ -105,7 +105,7 @@ describe('several of a kind', () => {
     expect(marksFor(ids(count).toReversed())).toEqual(marksFor(ids(count)));
   });
 
-  it('are marked, and the only one is not', () => {
+  it('are marked, but the only one of its kind is not', () => {
     noteAlike(['pip', 'pip', 'ember'].map((character, at) => ({ character, creatureId: `${at}` })));
     expect(['0', '1', '2'].map((id) => markOf(id) !== null)).toEqual([true, true, false]);
   });
@@ -119,7 +119,7 @@ describe('the sample of a nest', () => {
     expect(sample).toMatchObject({ topic: 'music', conflict: true, participants: [{ name: 'Pip' }, { name: 'Quill', moodAfter: 'unhappy' }, { name: 'Lull' }] });
   });
 
-  it('does with two who like nothing, and is none with fewer', () => {
+  it('needs only two kinds, even without likes, and is null with fewer', () => {
     expect(sampleOf('w', [kind('A', [], []), kind('B', [], [])], 3)?.messages).toHaveLength(3);
     expect([sampleOf('w', [kind('A', [], [])], 0), sampleOf('w', [], 0)]).toEqual([null, null]);
   });

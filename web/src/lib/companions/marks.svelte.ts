@@ -55,7 +55,7 @@ export function noteAlike(companions: readonly { character: string; creatureId: 
   });
 }
 
-/** Null for the only one of a kind. */
+/** Returns null for a companion that is the only one of its kind. */
 export function markOf(creatureId: string): Mark | null {
   const mark = given.get(creatureId);
   if (mark === undefined) return null;

@@ -14,7 +14,7 @@ export const readingMs = (text: string): number =>
   Math.min(READING_MS_MAX, Math.max(READING_MS_MIN, [...text].length * READING_MS_PER_CHAR));
 
 export class Playback {
-  /** Lines that were said. */
+  /** The number of lines shown so far. */
   shown = $state(0);
   /** Who is typing. */
   typing = $state<string | null>(null);
@@ -42,7 +42,7 @@ export class Playback {
     return this.running && this.typing === null ? (this.lines.at(-1)?.from ?? null) : null;
   }
 
-  /** From the beginning. */
+  /** Plays from the beginning. */
   play(): void {
     this.#stop();
     this.shown = 0;
@@ -58,7 +58,7 @@ export class Playback {
     this.#next();
   }
 
-  /** To the end, at once. */
+  /** Skips to the end. */
   skip(): void {
     this.#stop();
     this.shown = this.talk.messages.length;

@@ -3,7 +3,10 @@
 
 import type { Candidate, Mood, Talk } from './companions.svelte';
 
-/** Somebody who likes something, somebody who can't stand it, and a third; another three for each `round`. */
+/**
+ * Picks a kind that likes a topic, one that dislikes it, and a third. Each `round` picks a
+ * different three.
+ */
 export function sampleOf(world: string, kinds: readonly Candidate[], round: number): Talk | null {
   const turned = kinds.map((_, at) => kinds[(at + round * 5) % kinds.length]).filter((kind) => kind !== undefined);
   const [fan, ...others] = turned;

@@ -6,9 +6,9 @@ import { questions } from '../api/questions';
 import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
 
-/** Lines that are on the page. */
+/** The most lines that are shown. */
 const LINES_MAX = 600;
-/** Lines of an export. */
+/** The most lines that are exported. */
 const EXPORT_MAX = 100_000;
 const PAGE = 200;
 
@@ -16,7 +16,7 @@ export class LiveConversation {
   conversation = $state.raw<Conversation | null>(null);
   messages = $state.raw<readonly Message[]>([]);
   sides = $state.raw<readonly Conversation[]>([]);
-  /** Lines before those on the page. */
+  /** The number of lines before the first one shown. */
   earlier = $state(0);
   error = $state<string | null>(null);
   ready = $state(false);

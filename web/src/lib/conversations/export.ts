@@ -3,12 +3,15 @@
 import type { Conversation, Message } from '../api/client';
 import { names } from '../format';
 
-/** One JSON object a line: the conversation, then its messages. */
+/** Formats one JSON object per line: the conversation, then its messages. */
 export function asJsonLines(conversation: Conversation, messages: readonly Message[]): string {
   return [conversation, ...messages].map((item) => `${JSON.stringify(item)}\n`).join('');
 }
 
-/** A document. What people and characters wrote is escaped: it stays text. */
+/**
+ * Formats a Markdown document. What people and characters wrote is escaped, so that it stays plain
+ * text.
+ */
 export function asMarkdown(conversation: Conversation, messages: readonly Message[]): string {
   const head = `# ${escaped(names(conversation.participants, 8))}\n\n`;
   const topic = conversation.topic === null ? '' : `About ${escaped(conversation.topic)}.\n\n`;

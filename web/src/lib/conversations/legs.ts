@@ -1,4 +1,4 @@
-// The legs of a hop, from what the server measured of a message.
+// The stages of a message's hop, with the times that the server measured.
 
 import type { Hop } from '../api/questions';
 
@@ -15,7 +15,7 @@ const NAMES = [
   ['committed', 'committed'],
 ] as const;
 
-/** The legs in their order; one that nobody measured is left out. */
+/** Returns the stages in order, without those that were not measured. */
 export function legs(hop: Pick<Hop, 'micros'> | null): Leg[] {
   if (!hop) return [];
   return NAMES.flatMap(([key, name]) => {

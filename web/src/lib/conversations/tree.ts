@@ -1,4 +1,4 @@
-// Side threads under what they branched off from.
+// Arranges side threads under the conversations that they branched off from.
 
 import type { Conversation } from '../api/client';
 

@@ -71,7 +71,7 @@ export class FeedPosts {
     this.fresh = 0;
   }
 
-  /** Older posts, below the others. */
+  /** Loads older posts and appends them. */
   async more(): Promise<void> {
     if (this.next === null) return;
     try {
@@ -158,9 +158,9 @@ export class FeedPosts {
 
   #ask(cursor: string): Promise<List<Post>> {
     const { world, which } = this;
-    const wish = { world, cursor, limit: PAGE };
-    if (which.what === 'all') return questions.posts(wish);
-    if (which.what === 'feed') return questions.feed(which.name, wish);
-    return questions.timeline(which.name, { ...wish, by: which.what });
+    const query = { world, cursor, limit: PAGE };
+    if (which.what === 'all') return questions.posts(query);
+    if (which.what === 'feed') return questions.feed(which.name, query);
+    return questions.timeline(which.name, { ...query, by: which.what });
   }
 }

@@ -21,7 +21,7 @@ const LATEST = 8;
 /** The delay after a poll that found nothing new. It grows up to the maximum. */
 const ASK_AGAIN_MS = 700;
 const ASK_AGAIN_MS_MAX = 20_000;
-/** Several windows are read side by side: each line stays a little longer. */
+/** Extra time for each line, because several previews are read side by side. */
 const LINGER_MS = 1_500;
 /** An older line no longer counts as just said. */
 const FRESH_MS = 90_000;
@@ -32,7 +32,7 @@ const ofMessage = ({ id, from, to, text }: Message, when: Glimpsed['when']): Gli
 export class Glimpse {
   line = $state.raw<Glimpsed | null>(null);
   hasLooked = $state(false);
-  /** Somebody is reading: the line stays. */
+  /** The user is reading, so the current line is not replaced. */
   isHeld = false;
 
   #queue: Glimpsed[] = [];

@@ -16,8 +16,8 @@ const line = (id: string, passesOn: string | null): KnownLine => ({
 const lines = [line('a', null), line('b', 'a'), line('c', 'b'), line('d', 'a'), line('e', 'not found')];
 const drawn = ({ line, branches }: Branch): string => line.id + (branches.length > 0 ? `(${branches.map(drawn).join('')})` : '');
 
-describe('what got around', () => {
-  it('stands under the line that it passes on, or alone where that was not found', () => {
+describe('a line of gossip', () => {
+  it('is listed under the line that it passes on, or at the top if that was not found', () => {
     expect(treesOf(lines, []).map(drawn)).toEqual(['a(b(c)d)', 'e']);
   });
 
@@ -25,7 +25,7 @@ describe('what got around', () => {
     expect(wayTo('c', lines).map(({ id }) => id)).toEqual(['a', 'b', 'c']);
   });
 
-  it('is searched for by the longest words of a line', () => {
+  it('is searched for by its longest words', () => {
     expect(searchWordsOf('Oh, I do so like a meatball sandwich, don’t you? A big one!')).toBe('Oh like meatball sandwich don’t you big one');
     expect(searchWordsOf('…!')).toBe('');
   });

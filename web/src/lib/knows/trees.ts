@@ -1,4 +1,4 @@
-// How something got around: each line under the one that it passes on.
+// Shows how something spread, with each line nested under the one that it passes on.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
@@ -39,8 +39,8 @@ export function wayTo(id: string, lines: readonly KnownLine[]): KnownLine[] {
   return [...way].reverse();
 }
 
-/** A fact of the world file has always been so. */
+/** False for a fact from the world file, whose time is the Unix epoch. */
 export const hasTime = ({ at }: { at: string }): boolean => Date.parse(at) > 0;
 
-/** A fact belongs to no conversation. */
+/** True for a witness of a fact, which has the nil UUID as its conversation. */
 export const isFirstWitness = ({ conversationId }: Witness): boolean => /^[0-]+$/.test(conversationId);

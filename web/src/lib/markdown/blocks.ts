@@ -1,5 +1,5 @@
-// Markdown as the page draws it. `marked` reads the text; nothing here is ever HTML, and what the page won't draw
-// stays as it was written.
+// Parses Markdown with `marked` into the blocks that the page renders. Nothing here is ever HTML,
+// and unsupported syntax stays as it was written.
 
 import { Lexer, type MarkedToken, type Token, Tokenizer, type Tokens } from 'marked';
 import { hideArithmetic, showArithmetic } from './arithmetic';
@@ -11,7 +11,7 @@ export type Span =
   | { kind: 'link'; href: string; title: string | null; isPicture: boolean; spans: Span[] };
 
 export interface Item {
-  /** As written; null in a list with bullets. */
+  /** The number as written, or null in a bulleted list. */
   number: number | null;
   blocks: Block[];
 }
@@ -27,19 +27,22 @@ export type Block =
   | { kind: 'table'; align: Tokens.Table['align']; head: Row; rows: Row[] }
   | { kind: 'rule' };
 
-/** A block, with the text that it was read from. Blank lines give no block. */
+/** A block and the source text that it was parsed from. `block` is null for blank lines. */
 export interface ReadBlock {
   block: Block | null;
   source: string;
-  /** Of a list, the text of each item; of a table, each line. */
+  /** The source of each item of a list, or of each line of a table. */
   parts: string[];
 }
 
-/** What is nested deeper leaves no room for words, and stays as written. */
+/** Deeper nesting would leave no room for the words, so it is shown as written. */
 const DEPTH_MAX = 12;
 const SCHEMES = ['http:', 'https:', 'mailto:'];
 
-/** HTML is text like any other. So is `[1]: address`, which would vanish, and change blocks that are already drawn. */
+/**
+ * Treats HTML as plain text. The same goes for link definitions (`[1]: address`), which would
+ * otherwise vanish and change blocks that are already rendered.
+ */
 class WithoutHtml extends Tokenizer {
   override html = () => undefined;
   override tag = () => undefined;
@@ -50,7 +53,7 @@ const newLexer = (): Lexer => new Lexer({ gfm: true, tokenizer: new WithoutHtml(
 const asWritten = (text: string): Span => ({ kind: 'text', text: showArithmetic(text) });
 const known = (tokens: Token[]): MarkedToken[] => tokens as MarkedToken[];
 
-/** The blocks of a text whose lines end with `\n` alone. */
+/** Parses a text whose line endings have been normalised to `\n`. */
 export function readBlocks(text: string): ReadBlock[] {
   try {
     return known(newLexer().lex(hideArithmetic(text))).map((token) => ({
@@ -59,12 +62,15 @@ export function readBlocks(text: string): ReadBlock[] {
       parts: partsOf(token).map(showArithmetic),
     }));
   } catch {
-    // Marks that are nested thousands deep exhaust the stack.
+    // Markup that is nested thousands of levels deep overflows the stack.
     return [{ block: { kind: 'paragraph', spans: [asWritten(text)] }, source: text, parts: [] }];
   }
 }
 
-/** What a person wrote: every character as typed, but for the asterisks of *actions* and **stress**. */
+/**
+ * Parses a person's line. Every character stays as typed, except the asterisks around *actions* and
+ * **stress**.
+ */
 export function readTyped(text: string): Span[] {
   const typed = (tokens: Token[], depth: number): Span[] =>
     known(tokens).map((token) =>
@@ -72,7 +78,7 @@ export function readTyped(text: string): Span[] {
         ? { kind: token.type, spans: typed(token.tokens, depth + 1) }
         : asWritten(token.raw),
     );
-  // A mark stays within its line, so that asterisks far apart are not taken for a pair.
+  // Parse each line separately, so that asterisks far apart are not mistaken for a pair.
   return text.split(/(\n+)/).flatMap((line) => (line.includes('*') ? typed(newLexer().inlineTokens(hideArithmetic(line)), 0) : asWritten(line)));
 }
 
@@ -117,7 +123,7 @@ function itemOf({ raw, tokens, task, checked }: Tokens.ListItem, depth: number):
 function tableOf({ raw, align, header, rows }: Tokens.Table): Block {
   const cellsOf = (cells: Tokens.TableCell[]): Row => cells.map(({ tokens }) => spansOf(tokens));
   const lines = raw.split('\n').slice(2);
-  // Markdown drops the cells that the head has no column for.
+  // Markdown drops cells beyond the header's columns, so recover them from the source.
   const surplusOf = (line = ''): Row =>
     line
       .trim()
@@ -157,7 +163,7 @@ function spansOf(tokens: Token[], depth = 0, isInLink = false): Span[] {
   });
 }
 
-/** A picture is a link to it, since drawing it would tell its host who reads the talk. */
+/** An image becomes a link, because loading it would tell its host who is reading the talk. */
 function linkOf(token: Tokens.Link | Tokens.Image, depth: number): Span {
   const href = showArithmetic(token.href);
   if (!URL.canParse(href) || !SCHEMES.includes(new URL(href).protocol)) return asWritten(token.raw);

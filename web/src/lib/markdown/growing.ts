@@ -1,5 +1,6 @@
-// Reads an answer while it is being written. What later text can't change is read once, and stays the same object, so
-// that it isn't drawn again: whole blocks, and the finished items and rows of a long list or table.
+// Parses an answer incrementally while it is being written. Parts that later text can't change are
+// parsed once and keep their object identity, so that they aren't rendered again. These are
+// complete blocks, and the finished items and rows of a long list or table.
 
 import { type Block, type ReadBlock, readBlocks } from './blocks';
 
@@ -7,7 +8,7 @@ import { type Block, type ReadBlock, readBlocks } from './blocks';
 const HEAD_LINES = 2;
 
 export class GrowingText {
-  /** The start of the text that is not read again, and its blocks. */
+  /** The prefix of the text that is not parsed again, and its blocks. */
   #settled = '';
   #blocks: Block[] = [];
   /** The settled items or rows of the list or table that the rest begins with, and that table's head. */
@@ -16,7 +17,9 @@ export class GrowingText {
 
   constructor(readonly read: (text: string) => ReadBlock[] = readBlocks) {}
 
-  /** The blocks of `written`. It is quick if that begins with the text of the call before. */
+  /**
+   * Returns the blocks of `written`. This is fast if it begins with the text of the previous call.
+   */
   blocksOf(written: string): Block[] {
     const text = written.replace(/\r\n?/g, '\n');
     if (!text.startsWith(this.#settled)) this.#forget();
@@ -34,7 +37,9 @@ export class GrowingText {
     this.#begun = null;
   }
 
-  /** Moves the end of what is settled to the last block, item or row that is sure to be one. */
+  /**
+   * Extends the settled prefix up to the last block, item or row whose start can no longer change.
+   */
   #settle(text: string, rest: string, read: readonly ReadBlock[], blocks: readonly (Block | null)[]): void {
     const limit = lastSureStart(rest);
     const starts = startsOf(rest, read.map(({ source }) => source), 0, limit);
@@ -56,13 +61,19 @@ export class GrowingText {
   }
 }
 
-/** What a line begins is sure once it and the next are whole: the second line makes a table of the first. */
+/**
+ * What a line starts is certain only once it and the next line are complete, because the second
+ * line can turn the first into a table header.
+ */
 function lastSureStart(text: string): number {
   const end = text.lastIndexOf('\n');
   return end > 0 ? text.lastIndexOf('\n', end - 1) : -1;
 }
 
-/** Where each of `sources` begins, from `from` up to `limit`. It ends early if the reader gave one back changed. */
+/**
+ * Returns the offset of each of `sources`, from `from` up to `limit`. Stops early if the parser
+ * altered a source.
+ */
 function startsOf(text: string, sources: readonly string[], from: number, limit: number): number[] {
   const starts: number[] = [];
   let at = from;

@@ -44,7 +44,7 @@ describe('an answer', () => {
     expect(drawn(text)).toBe(text);
   });
 
-  it.each(['>'.repeat(20_000), '- '.repeat(2_000), '*a **b '.repeat(300)])('that is nested without end still shows its words', (marks) => {
+  it.each(['>'.repeat(20_000), '- '.repeat(2_000), '*a **b '.repeat(300)])('that is very deeply nested still shows its words', (marks) => {
     expect(drawn(`${marks}end${' c** d*'.repeat(300)}`)).toContain('end');
   });
 });
@@ -52,7 +52,7 @@ describe('an answer', () => {
 describe('an answer that is being written', () => {
   const LINES = ['', '', '', 'Some *words*', 'and 2*r*r', '# Head', '#tag', '- item', '- [x] done', '* star', '  - inner', '    deep', '\ttab', '1. one', '12) two', '   more', '> quote', '> - in', '```', '```js', '~~~', '| a | b |', '|---|---|', '|-x', 'c | d', '---', '===', '<div>', '[1]: x', ' ', '-'];
 
-  it('is at every moment what the same text gives at once', () => {
+  it('always parses to the same blocks as the same text given all at once', () => {
     let seed = 7;
     const below = (bound: number): number => {
       seed = (seed * 48_271) % 2_147_483_647;
@@ -75,7 +75,7 @@ describe('an answer that is being written', () => {
     ['a list with gaps', '', '1. Some *words* and more.\n\n'],
     ['a table', '| a | b |\n|---|---|\n', '| Some *words* | and more |\n'],
     ['all kinds', '', '## Part\n\n> Said\n> twice\n\n- a\n- b\n\n```\ncode\n```\n\n| a |\n|---|\n| 1 |\n\n'],
-  ])('is not read again from its start: %s', (_, start, part) => {
+  ])('is not parsed again from its start: %s', (_, start, part) => {
     const text = start + part.repeat(200);
     let longest = 0;
     const growing = new GrowingText((rest) => {
@@ -87,7 +87,7 @@ describe('an answer that is being written', () => {
     expect(growing.blocksOf(text)).toEqual(blocksOf(text));
   });
 
-  it('gives way to another text', () => {
+  it('can be replaced by an unrelated text', () => {
     const growing = new GrowingText();
     growing.blocksOf('One\n\n- a\n- b\n- c\n- d\n- e\n');
     expect(growing.blocksOf('Two').map(block)).toEqual(['Two']);
@@ -95,7 +95,7 @@ describe('an answer that is being written', () => {
 });
 
 describe('a person’s line', () => {
-  it('has actions and stress', () => {
+  it('shows actions and stress as emphasis', () => {
     expect(spans(readTyped('*I wave, **twice**.* Hello'))).toBe('em(I wave, strong(twice).) Hello');
   });
 
@@ -105,7 +105,7 @@ describe('a person’s line', () => {
 });
 
 describe('a preview', () => {
-  it('has the words without their marks', () => {
+  it('contains the words without their markup', () => {
     const text = '## Bread\n*She leans in, **very** close.* _Warm_\n\n- [flour](http://a.test)\n> `*p*`\n\n| a | b |\n|---|---|\n```py\n# x\n```';
     expect(plainOf(text)).toBe('Bread She leans in, very close. Warm flour *p* a · b # x');
   });

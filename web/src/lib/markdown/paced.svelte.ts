@@ -1,13 +1,20 @@
-// A text that grows piece by piece, as the page shows it: pieces that come within one frame are drawn together.
+// Throttles a streaming text for display. Pieces that arrive within one frame are rendered
+// together.
 
 import { flushSync, untrack } from 'svelte';
 
-/** After a drawing the page rests this many times as long as it took, so that a slow phone still takes keys and taps. */
+/**
+ * After each render, wait this many times as long as it took, so that a slow phone still responds
+ * to input.
+ */
 const REST_PER_WORK = 4;
-/** One slow drawing must not hold the text still. */
+/** Caps the wait, so that one slow render doesn't freeze the text. */
 const REST_MS_MAX = 200;
 
-/** Follows `text` at most once a frame while `isGrowing`, and at once otherwise. Call it while a component is set up. */
+/**
+ * Follows `text` at most once per frame while `isGrowing`, and immediately otherwise. Call it
+ * during component initialisation.
+ */
 export function paced(text: () => string, isGrowing: () => boolean): { readonly text: string } {
   let drawn = $state(untrack(text));
   let frame: number | null = null;
@@ -21,7 +28,7 @@ export function paced(text: () => string, isGrowing: () => boolean): { readonly 
     }
     frame = null;
     flushSync(() => (drawn = text()));
-    // Reading a size lays the page out now, so that this counts as part of the work.
+    // Reading a size forces layout now, so that it is included in the measured time.
     void document.body.offsetHeight;
     const end = performance.now();
     restsUntil = end + Math.min(REST_MS_MAX, REST_PER_WORK * (end - start));

@@ -1,9 +1,9 @@
-// A line as a preview in a list. The lists are also on Home, which doesn't load the reader of Markdown, and a preview
-// may be cut anywhere, so this only takes the usual marks away.
+// Reduces a line to plain text for previews in lists. This only strips common markup, because Home
+// shows such lists without loading the Markdown parser, and a preview may be truncated anywhere.
 
 import { hideArithmetic, showArithmetic } from './arithmetic';
 
-/** A code that Unicode keeps for a program's own use. */
+/** A Unicode noncharacter, used as a placeholder for code. */
 const CODE_PLACE = '\uFDD1';
 
 const CODE = /^ {0,3}```.*\n?([\s\S]*?)(?:^ {0,3}```|(?![\s\S]))|`([^`\n]+)`/gm;
@@ -11,7 +11,10 @@ const RULE = /^[ |:]*[-*_]{3}[-*_ |:]*$/gm;
 const LINE_MARKS = /^ *(?:(?:#{1,6}|[-*+]) +|> ?)+/gm;
 const TABLE_ROW = /^\|(.*)\| *$/gm;
 const LINK = /!?\[([^[\]\n]+)\]\([^\s()]*\)/g;
-/** A mark hugs its words, so that "2 * 3 * 4" is arithmetic. The innermost come first. */
+/**
+ * Emphasis markers must touch their words, so "2 * 3 * 4" stays arithmetic. The innermost pair
+ * matches first.
+ */
 const EMPHASIS = /(\*{1,3}|~~)([^\s*~](?:[^*~\n]*[^\s*~])?)\1|(?<![\p{L}\p{N}_])(_{1,2})([^\s_](?:[^_\n]*[^\s_])?)\3(?![\p{L}\p{N}_])/gu;
 
 const withoutEmphasis = (text: string): string => text.replace(EMPHASIS, '$2$4');
@@ -25,9 +28,9 @@ function proseOf(text: string): string {
   return showArithmetic(withoutEmphasis(withoutEmphasis(bare)));
 }
 
-/** A line's words on one line, without their marks. */
+/** Returns the text on a single line, without markup. */
 export function plainOf(line: string): string {
-  // Code keeps every character, so it is set aside meanwhile.
+  // Code must keep every character, so set it aside while the markup is stripped.
   const code: string[] = [];
   const prose = line.replace(CODE, (_, block?: string, span?: string) => {
     code.push(block ?? span ?? '');

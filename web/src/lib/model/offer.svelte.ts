@@ -1,4 +1,4 @@
-// Who is offered to connect a model, and whether the sheet for that is open.
+// Whether the current user may connect a model, and whether the sheet for that is open.
 
 import { client } from '../api/client';
 import { worlds } from '../worlds.svelte';
@@ -12,7 +12,10 @@ class ModelOffer {
     return this.#isAdmitted || (worlds.all?.some((world) => world.mayOperate) ?? false);
   }
 
-  /** Only an open world tells somebody on the server's machine that they operate it, so without one this asks. */
+  /**
+   * Only an open world tells a user on the server's machine that they are its operator. If there is
+   * no such world, this asks the server.
+   */
   async check(): Promise<void> {
     const all = worlds.all;
     if (all === null || this.#hasAsked || all.some((world) => world.access === 'open' || world.mayOperate)) return;

@@ -1,4 +1,4 @@
-// What the operator asks the server about language models.
+// The operator's requests about language models.
 
 import { ask, client, describe } from '../api/client';
 import type { components } from '../api/schema';
@@ -19,10 +19,10 @@ export const modelRequests = {
   disconnect: () => ask(client.DELETE('/api/model')),
 };
 
-/** A message of the server as a sentence. One that begins with a model's name keeps its spelling. */
+/** Formats a server message as a sentence. A model's name at the start is not capitalised. */
 export const sentence = (text: string): string => text.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()) + (/[.?!…]$/.test(text) ? '' : '.');
 
-/** The server's own reason and remedy: the reader is the operator. */
+/** Returns the server's own reason and remedy, since the user is the operator. */
 export const reasonOf = (error: unknown): string => sentence(describe(error));
 
 export const WAITING = 'Waiting for its first word. A local model can take a few minutes.';

@@ -40,7 +40,7 @@ export class OperationsState {
 
   #timer: ReturnType<typeof setTimeout> | undefined;
   #open = false;
-  #wish = { world: '', name: '' };
+  #filter = { world: '', name: '' };
 
   get worlds(): readonly World[] {
     return worlds.all?.filter(mayEnter) ?? [];
@@ -58,13 +58,13 @@ export class OperationsState {
 
   /** Shows only this world's inboxes whose names contain `name`. An empty string means no filter. */
   narrow(world: string, name: string): void {
-    if (world === this.#wish.world && name === this.#wish.name) return;
-    this.#wish = { world, name };
+    if (world === this.#filter.world && name === this.#filter.name) return;
+    this.#filter = { world, name };
     void this.#askInboxes();
   }
 
-  async setRole(id: string, wish: 'stop' | 'start'): Promise<void> {
-    await questions.setRole(id, wish);
+  async setRole(id: string, action: 'stop' | 'start'): Promise<void> {
+    await questions.setRole(id, action);
     await this.#askRoles();
   }
 
@@ -79,17 +79,17 @@ export class OperationsState {
   }
 
   async #askInboxes(): Promise<void> {
-    const wish = this.#wish;
+    const filter = this.#filter;
     try {
-      const { items, nextCursor } = await questions.inboxes({ ...wish, limit: INBOXES_MAX });
-      if (wish !== this.#wish) return;
+      const { items, nextCursor } = await questions.inboxes({ ...filter, limit: INBOXES_MAX });
+      if (filter !== this.#filter) return;
       this.inboxes = items;
       this.more = nextCursor !== null;
       this.#remember(items);
       this.errors = { ...this.errors, inboxes: null };
       this.lost = null;
     } catch (error) {
-      if (wish === this.#wish) this.#failed('inboxes', error);
+      if (filter === this.#filter) this.#failed('inboxes', error);
     }
   }
 

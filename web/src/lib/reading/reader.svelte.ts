@@ -1,4 +1,4 @@
-// What is said in a world, one conversation after the other and no faster than it can be read.
+// Presents what is said in a world, one conversation at a time and at reading speed.
 
 interface Readable {
   id: string;
@@ -29,7 +29,10 @@ const LINE_MS_MIN = 1_400;
 const LINE_MS_MAX = 12_000;
 /** How long a conversation may be silent before a waiting one gets its turn. */
 const PATIENCE_MS = 4_000;
-/** With more threads waiting than this, the newest is read: the others are long past. */
+/**
+ * If more threads than this are waiting, the newest is read next, because the others are long out
+ * of date.
+ */
 const IN_ORDER_MAX = 4;
 const SHOWN_MAX = 200;
 const WAITING_MAX = 200;
@@ -123,7 +126,7 @@ export class Reader<Line extends Readable> {
     this.#give(last, LINE_MS_MIN);
   }
 
-  /** While it is held no line is added. */
+  /** Pauses or resumes reading. No line is added while it is held. */
   hold(isHeld: boolean): void {
     this.#isHeld = isHeld;
     if (!isHeld && this.#timer === undefined) this.#step();

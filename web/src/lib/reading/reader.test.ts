@@ -19,7 +19,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('the reader', () => {
-  it('gives a quarter of a second for a word, in any script', () => {
+  it('allows a quarter of a second per word, in any script', () => {
     expect(readingMs(TEXT)).toBe(LINE_MS);
     expect(readingMs('字'.repeat(72))).toBe(LINE_MS);
     expect(readingMs('word '.repeat(999))).toBe(12_000);
@@ -35,7 +35,7 @@ describe('the reader', () => {
     expect([read(), reader.isIdle]).toEqual(['a1 a2 | b1 b2', true]);
   });
 
-  it('waits a little for a slow answer, and not for ever', () => {
+  it('waits for a slow answer, but only for a limited time', () => {
     const { hear, read } = readerOf(['a']);
     hear('a1', 'b1');
     vi.advanceTimersByTime(LINE_MS + 2_000);
@@ -54,7 +54,7 @@ describe('the reader', () => {
     expect(read()).toBe('~r1 | a1');
   });
 
-  it('turns to a conversation from its beginning', () => {
+  it('switches to another conversation and reads it from its beginning', () => {
     const { reader, hear, read } = readerOf();
     hear('a1', 'a2', 'b2', 'b3');
     reader.turnTo('b', ['b1', 'b2'].map(line));
@@ -72,7 +72,7 @@ describe('the reader', () => {
     expect([read(), reader.waiting]).toEqual(['a1 a2 | b1', 0]);
   });
 
-  it('keeps within bounds in a crowd, and takes up only what begins', () => {
+  it('limits its queues in a crowd, and accepts only conversations that are just beginning', () => {
     const { reader, hear, read } = readerOf([], 3);
     hear('a1', 'b1', 'c1', 'd7', 'e1');
     reader.catchUp();

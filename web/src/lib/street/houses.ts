@@ -3,7 +3,7 @@
 import type { Point, Size } from '../geometry';
 
 export interface House extends Point, Size {
-  /** Height of its roof, which stands on top of `y`. */
+  /** The height of its roof, which extends upwards from `y`. */
   roof: number;
 }
 
@@ -21,7 +21,7 @@ const SIDE_MAX = 88;
 const SIDE_MIN = 3;
 const NAMED_FROM = 38;
 const NAME_PX = 16;
-/** How many floors each house is lower than the tallest, from left to right. */
+/** How many floors lower than the tallest each house is, from left to right. */
 const LOWER = [1, 0, 2, 0, 1, 1, 0, 2];
 
 function streetWith(side: number, { w, h }: Size): Street {

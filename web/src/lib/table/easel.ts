@@ -9,7 +9,7 @@ import { Painter, type Colours, type Thread } from './painter';
 type Sheet = HTMLCanvasElement | OffscreenCanvas;
 type Context = CanvasRenderingContext2D | OffscreenCanvasRenderingContext2D;
 
-/** A note that sets out; `to` is null where it goes to nobody at the table. */
+/** A note to launch. `to` is null if it is for nobody at the table. */
 export interface Dispatch {
   kind: NoteKind;
   from: string;
@@ -20,10 +20,13 @@ export interface Dispatch {
 export type Order =
   /** Its size in CSS pixels, and the canvas pixels per CSS pixel. */
   | { what: 'size'; w: number; h: number; scale: number }
-  /** Who sits where; `fresh` when the stage has changed its shape, and what is in the air is lost. */
+  /**
+   * Who sits where. `fresh` means that the stage has changed shape, so notes in flight are
+   * discarded.
+   */
   | { what: 'seats'; places: ReadonlyMap<string, Point>; table: Table; fresh: boolean }
   | { what: 'colours'; colours: Colours }
-  /** Who talks with whom; `calm` when threads come and go at once. */
+  /** Who talks with whom. With `calm`, threads appear and disappear without fading. */
   | { what: 'threads'; threads: readonly Thread[]; calm: boolean }
   | { what: 'notes'; notes: readonly Dispatch[] };
 

@@ -58,7 +58,7 @@ export class Painter {
     }
   }
 
-  /** Forgets what moves: the stage has changed its shape. */
+  /** Discards all notes and ripples, after the stage has changed shape. */
   clear(): void {
     this.#notes = [];
     this.#ripples = [];

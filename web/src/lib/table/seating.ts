@@ -26,7 +26,9 @@ export const SEATS_MAX = 60;
 
 /** Room at the foot of the stage for the legend, in pixels. */
 const FOOT = 36;
-/** A lower stage has no legend and no cups, only room for a name at its foot. */
+/**
+ * A stage shorter than this has no legend or cups, and only leaves room for a name at the bottom.
+ */
 export const LOW = 340;
 const NAME = 14;
 
@@ -37,7 +39,10 @@ export function faceRadius(count: number, stage: Size): number {
   return Math.round(Math.min(92, Math.max(15, roomy)));
 }
 
-/** The table on a stage of this size. Four sit at its corners, so on a low stage it can be larger for them. */
+/**
+ * The table for a stage of this size. Four people sit at its corners, so on a short stage their
+ * table can be larger.
+ */
 export function tableOf(stage: Size, radius: number, count = SEATS_MAX): Table {
   const isLow = stage.h < LOW;
   const foot = isLow ? NAME : FOOT;
@@ -59,10 +64,10 @@ export function rings(count: number, table: Table, radius: number): number[] {
   return [inner, count - inner];
 }
 
-/** How far out a ring is, as a part of the table's radii. */
+/** A ring's distance from the centre, as a fraction of the table's radii. */
 const reachOf = (ring: number, of: number): number => (of === 1 ? 1 : ring === of - 1 ? 1 : 0.6);
 
-/** A cup on the table before each of those who sit at it. */
+/** Positions a cup on the table in front of each seat. */
 export function cupsOf(places: ReadonlyMap<string, Point>, { centre }: Table, radius: number): Point[] {
   return [...places.values()].map((at) => {
     const far = Math.hypot(at.x - centre.x, at.y - centre.y) || 1;

@@ -37,7 +37,7 @@ describe.each(STAGES)('the seating on a stage of $w × $h', (stage) => {
     expect(steps).toBeLessThan(200);
   });
 
-  it('lets whispers pass behind the chairs, and lines over the table', () => {
+  it('routes whispers behind the chairs and other lines across the table', () => {
     const r = faceRadius(4, stage);
     const table = tableOf(stage, r);
     const a = { x: table.centre.x - table.rx * 0.7, y: table.centre.y - table.ry * 0.7 };
@@ -54,7 +54,7 @@ describe.each(STAGES)('the seating on a stage of $w × $h', (stage) => {
 });
 
 describe('guests', () => {
-  it('sit while there are seats; then the quietest makes room for who speaks', () => {
+  it('fill the free seats, and then a new speaker replaces whoever has been silent longest', () => {
     const guests = new Guests(3);
     guests.invite(['a', 'b', 'c', 'd']);
     expect(guests.seated).toEqual(['a', 'b', 'c']);
@@ -63,14 +63,14 @@ describe('guests', () => {
     expect(guests.seated).toEqual(['a', 'd', 'c']);
   });
 
-  it('are never more than the seats', () => {
+  it('never outnumber the seats', () => {
     const guests = new Guests(5);
     guests.spoke(people(1_000));
     expect(guests.seated).toHaveLength(5);
     expect(new Set(guests.seated).size).toBe(5);
   });
 
-  it('have threads to each other, a bounded number', () => {
+  it('are connected by a limited number of threads', () => {
     const talk = { participants: people(50), kind: 'group' } as never;
     expect(threadsOf([talk, talk, talk], 2)).toHaveLength(12);
   });

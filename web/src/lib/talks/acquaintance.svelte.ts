@@ -7,9 +7,12 @@ import { notebookOf } from './notebook';
 type Schemas = components['schemas'];
 
 export class Acquaintance {
-  /** What the person allows; null where the character waits for them. */
+  /** The check-in that the person has allowed, or null if the character never writes first. */
   checkIn = $state.raw<Schemas['CheckInShape'] | null>(null);
-  /** The character's id. For one who was named by a slug, it is null until their memory has been read. */
+  /**
+   * The character's id. If they were identified by a slug, it is null until their memory has
+   * loaded.
+   */
   id = $state<string | null>(null);
 
   readonly #memoryParams: { path: { id: string }; query: { world?: string } };
@@ -29,7 +32,7 @@ export class Acquaintance {
     this.checkIn = items.find(({ character_id }) => character_id === this.id) ?? null;
   }
 
-  /** At this time of day, in the person's time zone. */
+  /** Allows check-ins at this time of day, in the person's time zone. */
   async allow(reason: string, time: string, perWeek: number): Promise<void> {
     const body = { reason, time, per_week: perWeek, zone: Intl.DateTimeFormat().resolvedOptions().timeZone };
     this.checkIn = await ask(client.PUT('/me/check-ins/{id}', { params: this.#params, body }));

@@ -36,7 +36,7 @@ export async function enter(world: World | null, target: Target): Promise<string
   if (!('with' in target)) return to.room((await rooms.create(target)).id);
   if (world === null) throw new Refusal('unknown_world', 404, 'There is no such world here.');
   const tables = world.rooms ? await tablesForTwo(world, target.with) : [];
-  // A chat is with a character of the cast, and only a room seats one's own companion.
+  // Chats are only with characters of the cast, so a person's own companion needs a room.
   if (hasCompanions(world)) return latestOf(tables) ?? to.room((await rooms.create({ world: world.name, characters: [target.with] })).id);
   const id = await idOf(world, target.with);
   const chats = (await sessions.page(null, id)).items.map(listedSession);

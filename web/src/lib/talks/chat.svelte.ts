@@ -3,7 +3,7 @@
 import { Refusal } from '../api/client';
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
-import type { Details, Wish } from './details';
+import type { Details, DetailChanges } from './details';
 import type { Frame } from './frames';
 import type { TalkLine, WireLine } from './lines';
 import { newRooms, rooms } from './rooms';
@@ -24,7 +24,7 @@ export class ChatTalk extends Talk {
   /** A new talk is stored under its character until something is said, since no list shows a session without lines. */
   #isNew: boolean;
   #details = $state.raw<Details | null>(null);
-  /** The requests that make its session, and that make it a room. */
+  /** The pending requests that create its session, and that turn it into a room. */
   #beginning: Promise<string> | null = null;
   #widening: Promise<unknown> | null = null;
 
@@ -54,8 +54,8 @@ export class ChatTalk extends Talk {
     return this.#details;
   }
 
-  async change(wish: Wish): Promise<void> {
-    this.#details = await sessions.change(await this.#begun(), wish);
+  async change(changes: DetailChanges): Promise<void> {
+    this.#details = await sessions.change(await this.#begun(), changes);
   }
 
   bring(key: string): Promise<void> {
@@ -87,14 +87,14 @@ export class ChatTalk extends Talk {
   }
 
   protected override async prepare(): Promise<void> {
-    // A connection that did not wait for the session would make another.
+    // Wait for the session to be created. Otherwise connecting would create a second one.
     await this.#beginning?.catch(() => undefined);
     if (this.session !== null) this.#details ??= await sessions.find(this.session, this.character);
   }
 
-  /** It may have become a room: here, in another tab, or since its link was kept. */
+  /** The chat may have become a room: on this page, in another tab, or since its link was saved. */
   protected override async successor(): Promise<string | null> {
-    // The connection ends before the answer that has the invitation link.
+    // The connection closes before the response with the invitation link arrives.
     await this.#widening?.catch(() => undefined);
     const room = this.session === null ? null : await rooms.get(this.session).catch(() => null);
     return room && to.room(room.id);
@@ -120,7 +120,7 @@ export class ChatTalk extends Talk {
     else if (frame.type === 'status' && frame.state === 'stopped' && this.typing?.text === '') this.typing = null;
   }
 
-  /** The id of its session, which is made if there is none. */
+  /** Returns the id of its session, creating the session if needed. */
   async #begun(): Promise<string> {
     if (this.session !== null) return this.session;
     if (this.#beginning === null && this.state !== 'idle') throw new Refusal('impossible', 409, 'The talk is just beginning. Try again in a moment.');

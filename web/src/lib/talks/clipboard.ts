@@ -11,12 +11,12 @@ export async function copy(text: string): Promise<boolean> {
   }
 }
 
-/** The older way, which copies what is selected. */
+/** The legacy method, which copies the current selection. */
 function copyByCommand(text: string): boolean {
   const focused = document.activeElement;
   const field = Object.assign(document.createElement('textarea'), { value: text, readOnly: true, className: 'hidden-text' });
   Object.assign(field.style, { position: 'fixed', whiteSpace: 'pre' });
-  // An open sheet keeps the focus within itself.
+  // An open sheet traps the focus, so the field must be inside it.
   (focused?.closest('[role=dialog], dialog') ?? document.body).append(field);
   field.select();
   const isCopied = document.execCommand('copy');

@@ -39,13 +39,17 @@ export function companyOf(talk: AnyTalk): Company {
 /** Null for a chat that has not begun. */
 export const idOf = (talk: AnyTalk): string | null => (talk instanceof ChatTalk ? talk.session : talk.id);
 
-/** All greetings that it could open with: those of its first character. Who joins in is not greeted. */
+/**
+ * All greetings that the talk could open with, which are those of its first character. There are
+ * none if the user joined an ongoing conversation.
+ */
 export function greetingsOf(talk: AnyTalk, { character, world }: Company): GalleryCharacter['greetings'] {
   if (talk instanceof ChatTalk) return character?.greetings ?? [];
   const slug = talk.members.find(({ role }) => role === 'ai')?.character;
   const cast = world && casts.of(world.name);
   if (!slug || !cast || talk.room?.joined_in) return [];
-  // Only a world that is made for chat tells ids, and a slug may find a namesake in another world.
+  // Only a world that is made for chat exposes ids, and a slug may match a character in another
+  // world.
   const first = gallery().find(cast.find((one) => one.slug === slug)?.id ?? slug);
   return first?.world === world.name ? first.greetings : [];
 }

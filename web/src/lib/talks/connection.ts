@@ -3,7 +3,10 @@
 import { CLOSED, type Frame, parse, type SentFrame } from './frames';
 
 const RETRY_MS_MIN = 500;
-/** A server that was restarted keeps people at the table for 20 seconds: several attempts must fall within them. */
+/**
+ * A restarted server keeps people at the table for 20 seconds, so several attempts must fit in that
+ * time.
+ */
 const RETRY_MS_MAX = 4_000;
 /** If no answer arrives within this time, the connection is dead, whatever the browser says. */
 const ANSWER_MS_MAX = 10_000;
@@ -37,7 +40,10 @@ export class Connection {
     this.#drop();
   }
 
-  /** Connects anew. The old socket stays until the new one is accepted, so that the person never leaves the table. */
+  /**
+   * Reconnects. The old socket stays open until the new one is accepted, so that the person never
+   * leaves the table.
+   */
   renew(): void {
     this.#former?.close();
     this.#former = this.#socket;

@@ -5,8 +5,8 @@ import type { components } from '../api/schema';
 type Schemas = components['schemas'];
 
 export type Details = Pick<Schemas['SessionShape'], 'title' | 'greeting' | 'greeting_number' | 'note' | 'blank'>;
-/** What is left out stays as it is. */
-export type Wish = Schemas['TalkWish'];
+/** Fields that are omitted stay unchanged. */
+export type DetailChanges = Schemas['TalkWish'];
 
 export const TITLE_CHARS_MAX = 80;
 export const NOTE_CHARS_MAX = 2_000;

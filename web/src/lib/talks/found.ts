@@ -59,7 +59,10 @@ async function askPublic(q: string, worlds: readonly World[]): Promise<FoundLine
   }));
 }
 
-/** Words that the server can't search for find nothing; only a server that does not answer is a failure. */
+/**
+ * A query that the server rejects simply finds nothing. Only transient errors are reported as a
+ * failure.
+ */
 export async function askLines(q: string, worlds: readonly World[]): Promise<FoundLines> {
   let failure: string | null = null;
   const failed = (error: unknown): null => {

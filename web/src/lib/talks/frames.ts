@@ -35,7 +35,10 @@ type EmptyLine = { content: '' };
 
 export type SentFrame = UnsentLine | EmptyLine | Command | { type: 'stop' } | { type: 'leave' | 'return'; who?: number };
 
-/** How the server ends a connection for good; after any other end the page connects again. */
+/**
+ * The close codes with which the server ends a connection permanently. After any other code the
+ * page reconnects.
+ */
 export const CLOSED = { nobody: 4401, forbidden: 4403, unknown: 4404, gone: 4410 } as const;
 
 /** Replacements for server messages that are meant for programs. */

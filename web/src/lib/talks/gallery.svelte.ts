@@ -1,4 +1,4 @@
-// The characters that one can have a talk for two with, and one's own among them.
+// The characters that are available for a talk for two, including the user's own.
 
 import { ask, client, Refusal } from '../api/client';
 import { plainly } from '../api/plain';
@@ -20,7 +20,7 @@ export interface CharacterDraft {
 }
 
 const PAGE = 200;
-/** Characters that are on the page. */
+/** The most characters that are loaded. */
 const CHARACTERS_MAX = 1_000;
 const PAINT_ATTEMPTS_MAX = 20;
 const PAINT_AGAIN_MS = 250;

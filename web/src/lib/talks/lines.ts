@@ -14,7 +14,7 @@ export interface Seating {
 export interface TalkLine {
   id: string;
   order: number;
-  /** `narrator`: nobody said it, it is something that happened. */
+  /** `narrator` marks a line that describes an event and has no speaker. */
   role: 'user' | 'ai' | 'narrator';
   text: string;
   at: string;
@@ -73,13 +73,16 @@ export function merged(lines: readonly TalkLine[], more: readonly TalkLine[]): T
   return [...byId.values()].sort((a, b) => a.order - b.order);
 }
 
-/** The same lines, some in a newer state. If a changed line still calls for help, a frame with it follows. */
+/**
+ * Replaces lines with their newer versions. This drops a line's help note; if it still needs one,
+ * the server sends it again.
+ */
 export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]): TalkLine[] {
   const byId = new Map(newer.map((line) => [line.id, line]));
   return lines.map((line) => byId.get(line.id) ?? line);
 }
 
-/** The same lines, with `fresh` in place of all from one order through another. */
+/** Replaces all lines whose order is between `from` and `through`, inclusive, with `fresh`. */
 export function renewed(lines: readonly TalkLine[], fresh: readonly TalkLine[], from: number, through: number): TalkLine[] {
   const isWithin = ({ order }: TalkLine): boolean => order >= from && order <= through;
   const ids = new Set(fresh.map(({ id }) => id));
@@ -87,7 +90,7 @@ export function renewed(lines: readonly TalkLine[], fresh: readonly TalkLine[], 
   return merged(updated(kept, fresh), fresh.filter(isWithin));
 }
 
-/** The same lines, with the names that members have `now` in place of those that they had `before`. */
+/** Updates the names in the lines for members who were renamed between `before` and `now`. */
 export function renamed(lines: readonly TalkLine[], before: readonly Member[], now: readonly Member[]): readonly TalkLine[] {
   const changes = before.flatMap(({ seat, name }) => now.filter((one) => one.seat === seat && one.name !== name).map((one) => [name, one.name] as const));
   if (changes.length === 0) return lines;
@@ -105,7 +108,10 @@ export function audienceOf({ seat, from, heardBy }: Seating, members: readonly M
   return { heard, missed: members.filter((member) => member.seat !== seat && !heard.includes(member.name)).map(({ name }) => name) };
 }
 
-/** The same, in whichever form is shorter; null if every member heard it. */
+/**
+ * Summarises the audience by listing who heard the line or who missed it, whichever is shorter.
+ * Null if every member heard it.
+ */
 export function audienceInShort(seating: Seating, members: readonly Member[]): { words: string; names: string[] } | null {
   const { heard, missed } = audienceOf(seating, members);
   if (missed.length === 0) return null;
@@ -113,6 +119,6 @@ export function audienceInShort(seating: Seating, members: readonly Member[]): {
   return { words: heard.length > 0 ? 'Heard only by' : 'Heard by', names: heard };
 }
 
-/** The end of a URL that links to a line. */
+/** The URL fragment that links to a line. */
 export const anchorOf = (line: string): string => `m-${line}`;
 export const lineOfHash = (hash: string): string | null => /^#m-([0-9a-f-]{36})$/i.exec(hash)?.[1]?.toLowerCase() ?? null;

@@ -54,7 +54,10 @@ class TalkList {
   #rooms = $state.raw<readonly ListedTalk[]>([]);
   /** The cursor for the next page of sessions. */
   #next = $state<string | null>(null);
-  /** How often a talk was renamed or dropped here. A list that was asked for before that is stale. */
+  /**
+   * Counts the talks that were renamed or removed on this page. A list that was requested before
+   * such a change is stale.
+   */
   #changes = 0;
 
   all = $derived([...this.#chats, ...this.#rooms].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)));
@@ -107,7 +110,7 @@ class TalkList {
     this.#rooms = this.#rooms.map(retitled);
   }
 
-  /** It was deleted, or left. */
+  /** Removes a talk that was deleted or left. */
   forget(id: string): void {
     this.#changes += 1;
     this.#chats = this.#chats.filter((talk) => talk.id !== id);

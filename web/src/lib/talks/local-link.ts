@@ -1,7 +1,9 @@
-/** Hosts that mean "this computer" to whoever opens them, as `URL` spells them. */
+/**
+ * Hosts that refer to the computer that opens the link, in the form that `URL` normalises them to.
+ */
 const LOCAL_HOST = /^((.+\.)?localhost\.?|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
 
-/** Whether a link leads nowhere on another device. */
+/** Whether a link works only on this computer. */
 export function isLocalLink(link: string): boolean {
   return LOCAL_HOST.test(new URL(link).hostname);
 }

@@ -1,4 +1,4 @@
-// Single things that a character remembers of the person.
+// The individual entries that a character remembers about the person.
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';

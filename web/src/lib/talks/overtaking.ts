@@ -1,12 +1,16 @@
-// A line that is said while an answer is being written. It goes to the server at once, since it may call for help, and
-// the server numbers an answer only when it is whole. So the line has the lower number, though it came later.
+// Handles lines that are said while an answer is being written. Such a line is sent at once, since
+// it may call for help, but the server numbers an answer only when it is complete. So the line gets
+// the lower order, although it began later.
 
 import type { TalkLine } from './lines';
 
 /** For the id of each such line, the order of the answer that it is shown below. */
 export type Overtakers = Readonly<Record<string, number>>;
 
-/** The people's lines that an answer to the line `answered` doesn't cover: those since then, or since another's answer to it. */
+/**
+ * Returns the people's lines that an answer to `answered` doesn't cover: those after that line, or
+ * after the latest answer if that is later.
+ */
 export function saidSince(lines: readonly TalkLine[], answered: string | null): TalkLine[] {
   const at = lines.findLastIndex(({ id, role }) => id === answered || role === 'ai');
   return answered === null || at < 0 ? [] : lines.slice(at + 1);

@@ -2,7 +2,7 @@
 
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
-import type { Details, Wish } from './details';
+import type { Details, DetailChanges } from './details';
 import type { Frame } from './frames';
 import { renamed, type TalkLine, type WireLine } from './lines';
 import { invitationLinks, type Member, newRooms, type Room, rooms } from './rooms';
@@ -68,9 +68,9 @@ export class RoomTalk extends Talk {
     return this.members.find((member) => member.seat === seat);
   }
 
-  async change(wish: Wish): Promise<void> {
-    const changed = await rooms.change(this.id, wish);
-    // The connection knows better who is here.
+  async change(changes: DetailChanges): Promise<void> {
+    const changed = await rooms.change(this.id, changes);
+    // Keep the members that the connection reported, which are more up to date.
     this.room = { ...changed, members: this.room?.members ?? changed.members };
   }
 

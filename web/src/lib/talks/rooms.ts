@@ -2,7 +2,7 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
-import type { Wish } from './details';
+import type { DetailChanges } from './details';
 
 type Schemas = components['schemas'];
 export type Room = Schemas['RoomShape'];
@@ -31,7 +31,7 @@ export const rooms = {
   preview: (invite: string) => ask(client.POST('/api/invitations/preview', { body: { invite } })),
   join: (invite: string) => ask(client.POST('/me/rooms/join', { body: { invite } })),
   get: (id: string) => ask(client.GET('/me/rooms/{id}', inRoom(id))),
-  change: (id: string, body: Wish) => ask(client.PATCH('/me/rooms/{id}', { ...inRoom(id), body })),
+  change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/rooms/{id}', { ...inRoom(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/rooms/{id}', inRoom(id))),
   /** The latest lines that the person heard before this order, oldest first. */
   linesBefore: async (id: string, before: number, limit: number) =>

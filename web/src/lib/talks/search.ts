@@ -1,6 +1,6 @@
 // Finding words in what the page holds, and showing where they occur.
 
-/** Without case and accents. */
+/** Removes case and accents. */
 const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
 
 const wordsOf = (query: string): string[] => folded(query).split(/\s+/).filter((word) => word !== '');

@@ -2,7 +2,7 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
-import type { Wish } from './details';
+import type { DetailChanges } from './details';
 import { keepLink } from './rooms';
 
 export type Session = components['schemas']['SessionShape'];
@@ -36,9 +36,9 @@ export const sessions = {
   edit: (id: string, line: string, content: string) =>
     ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
   dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),
-  change: (id: string, body: Wish) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
+  change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
-  /** Each of these two makes it the room with the same id. */
+  /** Both of these turn the chat into a room with the same id. */
   invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),
   addCharacter: (id: string, character: string) => ask(client.POST('/me/sessions/{id}/characters', { ...withId(id), body: { character } })),
 };

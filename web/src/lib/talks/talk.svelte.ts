@@ -5,7 +5,7 @@ import { isPassing, Refusal } from '../api/client';
 import { plainly } from '../api/plain';
 import { uuid } from '../uuid';
 import { Connection } from './connection';
-import type { Details, Wish } from './details';
+import type { Details, DetailChanges } from './details';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
 import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
 import { type Overtakers, saidSince } from './overtaking';
@@ -17,8 +17,8 @@ export const LINES_PAGE = 200;
 /** Every line comes before this order. */
 export const ORDER_MAX = 2 ** 31 - 1;
 const RETRY_MS = 2_000;
-/** Refusals that are about a command, not about a line that waits. */
-const OF_COMMANDS = ['unknown_line', 'impossible', 'not_owner'];
+/** Error codes that refer to a command, not to an unsent line. */
+const COMMAND_ERRORS = ['unknown_line', 'impossible', 'not_owner'];
 
 /** The parts of a talk that the server doesn't have. */
 export interface Unsent {
@@ -51,17 +51,20 @@ export abstract class Talk {
   rewriting = $state.raw<{ line: string; text: string; isAtSeam?: boolean } | null>(null);
   /** Why an answer is late, missing or not the model's, in words for the user. */
   trouble = $state<string | null>(null);
-  /** The server's word for it, such as `slow`. */
+  /** The server's code for that state, such as `slow`. */
   troubleState = $state<string | null>(null);
   /** What was refused, in words for the user. */
   failure = $state<string | null>(null);
   /** The URL of the talk that was just branched from a line of this one. */
   branch = $state<string | null>(null);
-  /** The URL at which this talk goes on. */
+  /** The URL at which this talk continues, if it has moved. */
   moved = $state<string | null>(null);
 
   #connection: Connection | null = null;
-  /** The line whose answer was stopped half-way. The news of the stop may come before what is kept of that answer. */
+  /**
+   * The line whose answer was stopped partway. The stop may be reported before the partial answer
+   * arrives.
+   */
   #stoppedAnswers: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #earlier: Promise<void> | null = null;
@@ -74,13 +77,15 @@ export abstract class Talk {
   abstract get isOwner(): boolean;
   /** Null until they are known. */
   abstract get details(): Details | null;
-  /** Changes its details, as only the owner may. */
-  abstract change(wish: Wish): Promise<void>;
+  /** Changes its details. Only the owner may do this. */
+  abstract change(changes: DetailChanges): Promise<void>;
   /** Gives a character a seat. `key` is a slug or an id. */
   abstract bring(key: string): Promise<void>;
   /** Replaces a line's text. */
   abstract edit(line: TalkLine, text: string): Promise<void>;
-  /** Says that the latest alarm was false. Its lines come again, without help. */
+  /**
+   * Reports that the latest alarm was false. The server resends its lines without the help note.
+   */
   abstract dismissAlarm(): Promise<void>;
   /** Keeps what the server does not have, for the next time that the talk is opened in this tab. */
   abstract save(): void;
@@ -106,7 +111,7 @@ export abstract class Talk {
     return this.lines.length === 0 && this.unsent.length === 0;
   }
 
-  /** There is something to go on from, and nothing else is under way. */
+  /** The talk has a line to continue from, and nothing else is in progress. */
   get mayGoOn(): boolean {
     return this.state === 'live' && !this.isBusy && this.whisper === null && this.unsent.length === 0 && this.lines.some(({ isDeleted }) => !isDeleted);
   }
@@ -176,10 +181,13 @@ export abstract class Talk {
     this.#connection?.send(frame);
   }
 
-  /** Whatever else has to be known before it is shown. */
+  /** Loads anything else that is needed before the talk is shown. */
   protected async prepare(): Promise<void> {}
 
-  /** The URL at which it goes on, now that the server has ended it here; null if there is none. */
+  /**
+   * The URL at which the talk continues after the server has closed it here, or null if there is
+   * none.
+   */
   protected async successor(): Promise<string | null> {
     return null;
   }
@@ -192,7 +200,7 @@ export abstract class Talk {
     this.overtakers = unsent.overtakers ?? this.overtakers;
   }
 
-  /** Null where there is nothing to keep. */
+  /** The state to save, or null if there is nothing to save. */
   protected get toSave(): Unsent | null {
     const isEmpty = this.draft === '' && this.whisper === null && this.unsent.length === 0 && Object.keys(this.overtakers).length === 0;
     return isEmpty ? null : { draft: this.draft, whisper: this.whisper, lines: this.unsent, overtakers: this.overtakers };
@@ -246,7 +254,8 @@ export abstract class Talk {
         break;
       case 'outdated':
         void this.#catchUp();
-        // A story that was shared lies before all that is on the page. If it doesn't come, it can be asked for.
+        // A newly shared story comes before all loaded lines. If fetching it fails, let the user
+        // request it again.
         if (!this.hasEarlier && this.lines[0]?.order !== 1) {
           this.loadEarlier().catch(() => {
             this.hasEarlier = true;
@@ -275,7 +284,10 @@ export abstract class Talk {
     }
   }
 
-  /** Whether a stop leaves a line without its answer, so that one should be offered another try. */
+  /**
+   * Whether to report a stop, because it leaves a line unanswered and the user should be offered a
+   * retry.
+   */
   protected tellsStop(_isOver: boolean): boolean {
     return false;
   }
@@ -294,7 +306,8 @@ export abstract class Talk {
       const before = this.typing?.seat === seat && this.typing.answers === answers ? this.typing.text : '';
       this.typing = { seat, text: before + content, answers };
     } else if (frame.seat === undefined && this.typing?.text) {
-      // A chat sends this for every line, also for one that is answered only after the answer that is being written.
+      // A chat sends `typing` for every line, even one that will be answered only after the current
+      // answer.
       this.#isAnotherDue = true;
     } else {
       this.#isAnotherDue = false;
@@ -302,7 +315,10 @@ export abstract class Talk {
     }
   }
 
-  /** Fetches the lines on the page again. No frame tells of changes during a lost connection, or of lines that are gone. */
+  /**
+   * Refetches the loaded lines. No frame reports changes made while the connection was lost, or
+   * lines that were removed.
+   */
   async #catchUp(): Promise<void> {
     const from = this.lines[0]?.order ?? 1;
     const through = this.lines.at(-1)?.order ?? 0;
@@ -345,7 +361,10 @@ export abstract class Talk {
     if (left.length < this.unsent.length) this.unsent = left;
   }
 
-  /** The next line follows when the server has this one, so that they keep their order and an error is about the first. */
+  /**
+   * Sends the first unsent line. Lines go one at a time, so that they stay in order and an error
+   * always refers to the first.
+   */
   #sendFirst(): void {
     this.#forgetHeard();
     if (this.state !== 'live') return;
@@ -357,7 +376,7 @@ export abstract class Talk {
   #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
     this.failure = REFUSALS[code] ?? plainly(new Refusal(code, 400, message));
     const [line, ...others] = this.unsent;
-    if (!line || OF_COMMANDS.includes(code)) return;
+    if (!line || COMMAND_ERRORS.includes(code)) return;
     if (typeof retry_after === 'number') {
       this.#timer = setTimeout(() => {
         this.failure = null;
@@ -367,7 +386,7 @@ export abstract class Talk {
     }
     this.unsent = others;
     this.draft = [line.content, this.draft].filter((part) => part !== '').join('\n');
-    // A whisper that comes back to the box must not go out aloud with the next Enter.
+    // A rejected whisper returns to the text box, and must not be sent aloud by the next Enter.
     this.whisper = line.whisper ?? this.whisper;
     this.#sendFirst();
   }

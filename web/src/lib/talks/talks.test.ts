@@ -13,35 +13,35 @@ const line = (order: number, more = {}): TalkLine => lineOf({ id: `line-${order}
 const orders = (lines: readonly TalkLine[]): number[] => lines.map(({ order }) => order);
 
 describe('frames', () => {
-  it('are read by their type', () => {
+  it('are parsed by their type', () => {
     expect(parse('{"type":"connection","session_id":"s","character":"Tony"}')).toEqual({ type: 'connection', session_id: 's', character: 'Tony' });
     expect(parse('{"type":"ai_response","id":"a","content":"hi"}')).toMatchObject({ id: 'a', content: 'hi' });
     expect(parse('{"type":"error","code":"too_fast","message":"slow","retry_after":2}')).toMatchObject({ retry_after: 2 });
   });
 
-  it.each(['', '7', 'null', '[]', '{"type":"echo"}', '{', undefined])('that are none are passed over: %s', (data) => {
+  it.each(['', '7', 'null', '[]', '{"type":"echo"}', '{', undefined])('that are invalid are ignored: %s', (data) => {
     expect(parse(data)).toBeNull();
   });
 });
 
 describe('lines', () => {
-  it('are the same for two and at a table, but for the seating', () => {
+  it('have the same shape in chats and rooms, except for the seating', () => {
     const atTable = line(1, { seat: 2, from: 'Ines', heard_by: ['Ann'], versions: ['a', 'b'], chosen: 1 });
     expect(atTable).toMatchObject({ versions: { count: 2, chosen: 1 }, seating: { seat: 2, from: 'Ines', isWhisper: false } });
     expect(line(1)).toEqual({ ...atTable, versions: null, seating: null });
   });
 
-  it('stand in their order, once each, however they came', () => {
+  it('are merged in order and without duplicates', () => {
     expect(orders(merged([line(4), line(7)], [line(7), line(1)]))).toEqual([1, 4, 7]);
   });
 
-  it('keep their help until they change', () => {
+  it('keep their help note until they change', () => {
     const helped = [line(1, { help: 'Call 988.' })];
     expect(merged(helped, [line(1)])[0]?.help).toBe('Call 988.');
     expect(updated(helped, [line(1, { content: 'Other.' }), line(2)])).toMatchObject([{ text: 'Other.', help: null }]);
   });
 
-  it('tell who heard them only where somebody did not, the shorter way', () => {
+  it('show their audience only if somebody missed them, using the shorter list', () => {
     const members: Member[] = ['Ann', 'Bob', 'Ines', 'Wren'].map((name, at) => ({ seat: at + 1, name, role: 'user', character: null, companion: null, present: true }));
     const told = (heardBy: string[], isWhisper = false) => audienceInShort({ seat: 1, from: 'Ann', to: [], isWhisper, heardBy } satisfies Seating, members);
     expect(told(['Ann', 'Bob', 'Ines', 'Wren'])).toBeNull();
@@ -50,14 +50,14 @@ describe('lines', () => {
     expect(told(['Ann', 'Ines', 'Wren'], true)).toEqual({ words: 'Heard only by', names: ['Ines', 'Wren'] });
   });
 
-  it('that were said during an answer stand below it, in their order', () => {
+  it('that were said during an answer are shown below it, in order', () => {
     const said = [line(1), ...[2, 3, 4].map((order) => line(order, { role: 'user' }))];
     expect(['line-1', 'line-2', 'line-4', null].map((answered) => orders(saidSince(said, answered)))).toEqual([[2, 3, 4], [3, 4], [], []]);
     expect(orders(saidSince([...said, line(5), line(6, { role: 'user' })], 'line-4'))).toEqual([6]);
     expect(orders(asBegun([...said, line(5), line(6)], { 'line-3': 5, 'line-4': 5 }))).toEqual([1, 2, 5, 3, 4, 6]);
   });
 
-  it('are named by the end of an address', () => {
+  it('are identified by a URL fragment', () => {
     const id = '0198f3b0-0000-7000-8000-000000000001';
     expect([lineOfHash(`#m-${id}`), lineOfHash('#main'), lineOfHash('')]).toEqual([id, null, null]);
   });
@@ -79,7 +79,7 @@ describe('the window on a long talk', () => {
     }
   });
 
-  it('stays at its lines while others come before and after them', () => {
+  it('keeps showing the same lines when others are added before and after them', () => {
     let loaded = all.slice(2_000, 2_100);
     const view = new LineWindow(() => loaded);
     view.hold();
@@ -90,11 +90,11 @@ describe('the window on a long talk', () => {
 });
 
 describe('searching', () => {
-  it('needs every word, case and accents aside', () => {
+  it('requires every word, ignoring case and accents', () => {
     expect([matches('ZOE sails', 'Zoë', 'She sails.'), matches('zoe rows', 'Zoë'), matches('', 'Zoë'), matches('茶', '我喜欢茶')]).toEqual([true, false, true, true]);
   });
 
-  it('shows where a word stands, also far into a line', () => {
+  it('highlights the match, even far into a line', () => {
     const pieces = excerpt(`${'word '.repeat(100)}😀 Café ${'more '.repeat(100)}`, 'cafe');
     expect(pieces.filter(({ isFound }) => isFound)).toEqual([{ text: 'Café', isFound: true }]);
     expect([pieces[0]?.text[0], pieces.at(-1)?.text]).toEqual(['…', '…']);
@@ -102,7 +102,7 @@ describe('searching', () => {
 });
 
 describe('help', () => {
-  it('has numbers to call and sites to open', () => {
+  it('turns phone numbers and sites into links', () => {
     const hrefs = (text: string) => linked(text).flatMap(({ href }) => href ?? []);
     expect(hrefs('Call 988, 116 123 or 0800-0113, 24 hours a day; findahelpline.com has more.')).toEqual([
       'tel:988',
@@ -121,13 +121,13 @@ describe('a line that is being continued', () => {
     ['She drew her swo', 'sword', 'She drew her sword'],
     ['One.\n\n', 'Two.', 'One.\n\nTwo.'],
     ['One.', 'Two.', 'One. Two.'],
-  ])('has no word twice and no blank too many: %j + %j', (line, piece, whole) => {
+  ])('repeats no word and adds no extra space: %j + %j', (line, piece, whole) => {
     expect(acrossSeam(line, piece)).toBe(whole);
   });
 });
 
 describe('beginning a talk', () => {
-  it.each([{ world: 'a&b', place: 'library' }, { world: 'a&b', with: 'ross' }, { conversation: 'one' }])('is done once for a press, and never for an address alone: %j', (target) => {
+  it.each([{ world: 'a&b', place: 'library' }, { world: 'a&b', with: 'ross' }, { conversation: 'one' }])('happens once per button press, and never from a URL alone: %j', (target) => {
     expect(targetOf(new URL(pathOf(target, 'a&b'), 'http://parlor.test').searchParams)).toEqual(target);
     expect(takePress(target)).toBe(false);
     press(target);

@@ -1,4 +1,5 @@
-// The part of a long talk that is on the page. However long the talk, a key or a new line costs the same.
+// The part of a long talk that is rendered. This keeps the cost of a keystroke or a new line
+// independent of the talk's length.
 
 import type { TalkLine } from './lines';
 

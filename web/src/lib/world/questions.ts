@@ -3,10 +3,10 @@
 import { ask, client, type Conversation, type Message } from '../api/client';
 import type { Move } from '../live/happening';
 
-/** Lines of a conversation that are played or caught up with. */
+/** The most lines of a conversation that are fetched to replay it or catch up with it. */
 const LINES_MAX = 200;
 
-/** A feed never ends, and nobody sits at a table with anybody there. */
+/** A feed doesn't count as a talk, because it never ends and has no participants at a table. */
 export const isTalk = (kind: Conversation['kind']): boolean => kind !== 'feed';
 
 /** The latest lines of conversations, oldest first. */
@@ -30,6 +30,9 @@ export const askLines = async (id: string): Promise<Message[]> =>
 export const askScenes = async (world: string, limit: number): Promise<Move[]> =>
   (await ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit } } }))).items;
 
-/** Tells the world that somebody is watching: it begins a conversation, or names one to replay. */
+/**
+ * Tells the world that somebody is watching. The world either begins a conversation or names one to
+ * replay.
+ */
 export const look = (world: string): Promise<{ began?: string | null; replay?: string | null }> =>
   ask(client.POST('/api/worlds/{world}/look', { params: { path: { world } } }));

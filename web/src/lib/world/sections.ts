@@ -1,4 +1,4 @@
-// The pages under the tabs People and Past, as far as a world has them.
+// The pages that a world has under the People and Past tabs.
 
 import type { World } from '../api/client';
 import { isWatched } from '../front';

@@ -10,7 +10,10 @@ import type { Happening } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
 import { askConversation, askConversations, askLatest, askLines, isTalk, look } from './questions';
 
-/** Conversations that are listed as going on, and those that are remembered for their headings. */
+/**
+ * The most conversations that are listed as active, and the most that are cached for their
+ * headings.
+ */
 export const ACTIVE_MAX = 30;
 const KNOWN_MAX = 600;
 const THREADS_MAX = 8;
@@ -46,7 +49,7 @@ export class LiveWorld {
   #stop: () => void;
   #isGone = false;
 
-  /** `showsMoods`: the stage has room for how each feels. */
+  /** `showsMoods`: the stage has room to show each character's mood. */
   constructor(
     readonly name: string,
     readonly showsMoods: boolean,

@@ -19,21 +19,21 @@ describe('a draft', () => {
   beforeEach(() => void vi.stubGlobal('sessionStorage', new FakeStorage()));
   afterEach(() => void vi.unstubAllGlobals());
 
-  it('is found by its talk, and by nobody else', () => {
+  it('is stored per account and talk', () => {
     saveDraft('ann', 'one', { draft: 'Hello' });
     expect([loadDraft('ann', 'one'), loadDraft('ann', 'two'), loadDraft('ben', 'one')]).toEqual([{ draft: 'Hello' }, null, null]);
     clearDrafts();
     expect(Object.keys(sessionStorage)).toEqual([]);
   });
 
-  it('goes from a guest into their account', () => {
+  it('moves from a guest to their new account', () => {
     saveDraft('guest', 'one', { draft: 'Hello' });
     handOverDrafts('guest', 'ann');
     handOverDrafts('ann', 'ann');
     expect([loadDraft('guest', 'one'), loadDraft('ann', 'one')]).toEqual([null, { draft: 'Hello' }]);
   });
 
-  it('is none where the browser keeps nothing', () => {
+  it('is null if the browser has no storage', () => {
     vi.stubGlobal('sessionStorage', undefined);
     saveDraft('ann', 'one', {});
     clearDrafts();

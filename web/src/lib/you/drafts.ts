@@ -4,7 +4,7 @@
 const PREFIX = 'parlor.waiting';
 const keyOf = (account: string, name: string): string => `${PREFIX}.${account}.${name}`;
 
-// A browser may keep nothing, or have no room: then a draft lasts as long as its page is open.
+// If the browser's storage is unavailable or full, a draft lasts only while its page is open.
 
 export function loadDraft<T>(account: string, name: string): T | null {
   try {
@@ -32,7 +32,7 @@ function keysFrom(start: string): string[] {
   }
 }
 
-/** A guest's drafts go along into their account. */
+/** Moves a guest's drafts to their new account. */
 export function handOverDrafts(guest: string, account: string): void {
   if (guest === account) return;
   for (const key of keysFrom(keyOf(guest, ''))) {

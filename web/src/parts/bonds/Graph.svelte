@@ -9,7 +9,10 @@
     graph: BondGraph;
     /** The edges to show, most lines first. */
     edges: readonly Edge[];
-    /** The most lines that an edge has at any time: a thickness means the same in each period. */
+    /**
+     * The largest line count of any edge in any period, so that thickness is comparable across
+     * periods.
+     */
     linesMax: number;
     /** Show only this character's bonds. */
     chosen: string | null;
@@ -29,7 +32,7 @@
 
   const namesMax = $derived(Math.min(NAMES_MAX, Math.max(4, Math.floor((w * h) / ROOM_PER_NAME))));
   const drawn = $derived(strongest(edges, namesMax, namesMax * EDGES_PER_NAME));
-  // A cast that fits stands still while the time is changed.
+  // If the whole cast fits, the layout stays the same when the period changes.
   const names = $derived(graph.characters.length <= namesMax ? graph.characters.map(({ name }) => name).sort() : drawn.names);
   const pulling = $derived(graph.characters.length <= namesMax ? graph.bonds : drawn.edges);
   const places = $derived(w > 0 ? placesOf(names, pulling, { w, h }) : null);

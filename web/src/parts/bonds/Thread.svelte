@@ -3,7 +3,7 @@
 
   interface Props {
     path: string;
-    /** Where its arrow lies, as a transform. */
+    /** The position of its arrow, as an SVG transform. */
     arrow: string;
     widthPx: number;
     warmth: number;

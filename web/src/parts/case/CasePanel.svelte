@@ -9,7 +9,7 @@
   import Face from '../Face.svelte';
   import Notes from './Notes.svelte';
 
-  /** The notebook beside a talk, with the ways to the other suspects. */
+  /** The notebook beside a talk, with buttons for questioning the other suspects. */
   let { world, talk, onconfront }: { world: World; talk: AnyTalk; onconfront: ((note: string) => void) | undefined } = $props();
 
   const found = new Answer(

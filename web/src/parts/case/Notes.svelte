@@ -6,7 +6,7 @@
   interface Props {
     world: World;
     notes: readonly Note[];
-    /** Given while somebody is being questioned. */
+    /** Passed only while somebody is being questioned. */
     onconfront?: ((note: string) => void) | undefined;
   }
   let { world, notes, onconfront }: Props = $props();

@@ -2,7 +2,7 @@
   let { value, from, to, label }: { value: number; from: number; to: number; label: string } = $props();
 
   const part = $derived((Math.min(to, Math.max(from, value)) - from) / (to - from));
-  /** A scale with two ends grows from its middle. */
+  /** If the range includes negative values, the bar starts at zero rather than at the left edge. */
   const zero = $derived(from < 0 ? -from / (to - from) : 0);
 </script>
 

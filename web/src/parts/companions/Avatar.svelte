@@ -8,7 +8,7 @@
     world: string;
     /** The slug of the character that it is a copy of. */
     character: string;
-    /** Which companion it is: each of several alike has a mark. */
+    /** The companion's id. Companions of the same kind each get a distinguishing mark. */
     creature: string;
     mood: Mood;
     /** Its width and height, as a CSS length. */
@@ -27,7 +27,7 @@
 
 <span class="avatar" style:--size={size} aria-hidden="true">
   {#if picture}
-    <!-- A picture may hold a view for each mood; one that doesn't is the same in all. -->
+    <!-- A picture may contain a separate view for each mood, selected by the URL fragment. -->
     <img src="{picture}#{still ? 'asleep' : mood}" alt="" />
   {:else if cast}
     <DrawnAvatar {character} {creature} {mood} {talks} {still} />

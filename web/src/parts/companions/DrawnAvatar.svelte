@@ -5,7 +5,7 @@
   interface Props {
     /** The character that it is a copy of. */
     character: string;
-    /** Which companion it is: no two look alike. */
+    /** The companion's id, which determines its individual look. */
     creature: string;
     mood: Mood;
     talks?: boolean;

@@ -6,7 +6,7 @@
   import WhoIsHere from '../you/WhoIsHere.svelte';
   import SampleNest from './SampleNest.svelte';
 
-  /** The nest as a stage with its column: one's own, or a sample for whoever has no account. */
+  /** Shows the user's own nest, or a sample nest if they have no account. */
   let { world }: { world: World } = $props();
 
   const loadOwn = () => import('./OwnNest.svelte');

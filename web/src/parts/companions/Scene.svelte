@@ -14,7 +14,7 @@
     typing?: string | null;
     /** The time that shows in the window. */
     at: number;
-    /** What they found. */
+    /** The number of coins that they found. */
     coins?: number;
   }
   let { world, people, speaker = null, typing = null, at, coins = 0 }: Props = $props();

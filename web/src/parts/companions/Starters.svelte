@@ -7,7 +7,7 @@
     world: string;
     legend: string;
     isRequired: boolean;
-    /** The slug of the kind that is chosen, and what it is to be called. */
+    /** The slug of the chosen kind, and the name to give the companion. */
     chosen: string | null;
     name: string;
   }

@@ -8,7 +8,7 @@
   const free = $derived(Math.max(0, places - owned.team.length));
 </script>
 
-<!-- Who is in the team; each companion below has the switch. -->
+<!-- Shows the team. The buttons that change it are in the list of companions below. -->
 {#if places > 0}
   <section class="team" aria-labelledby="team-title">
     <h2 id="team-title">Your team</h2>

@@ -12,7 +12,7 @@
   interface Props {
     post: Post;
     world: string;
-    /** What it replies to, where that is not just above. */
+    /** The post that this one replies to, unless that is shown directly above. */
     quote?: Quote | null;
     /** Its depth in the reply thread. */
     depth?: number;

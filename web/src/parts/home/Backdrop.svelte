@@ -3,7 +3,7 @@
 
   let { stage }: { stage: World['stage'] } = $props();
 
-  /** One pen, on a strip of 400 by 88 that is repeated to both sides. */
+  /** Line drawings on a 400 by 88 strip, which is repeated to the left and right. */
   const DRAWINGS = {
     table: 'M40 0v14M26 30c0-21 28-21 28 0ZM360 0v14M346 30c0-21 28-21 28 0ZM200 0v3M0 78h400M22 66h18v4a9 8 0 0 1-18 0ZM40 68c7 0 6 7-2 7M28 60c-3-4 3-5 0-9M34 60c-3-4 3-5 0-9M362 78V62c0-8 16-8 16 0v16M378 64c8 0 8 10 0 10M362 68l-7-7',
     map: 'M0 80c20-30 40-30 62 0M330 80c18-36 44-36 70 0M14 56V26h20v24M10 26 24 6l14 20ZM24 34v8M352 52V36l12-12 12 12v18M364 24V10l12 4-12 4M92 22l8-16 8 16ZM100 22v5M290 20l7-14 7 14ZM297 20v5M130 14c20-12 30 6 50-2M220 10c20-8 30 8 50 2',

@@ -20,7 +20,7 @@
     padding: var(--s1) var(--gutter);
     border-bottom: 1px solid var(--line);
   }
-  /* The stage needs the room. */
+  /* Keeps the strip short, to leave the space to the stage. */
   .strip :global(.card) {
     padding-block: var(--s1);
   }

@@ -29,7 +29,7 @@
 </script>
 
 {#if isStrip && mayOperate && (bundled.all.length > 0 || !bundled.isKnown)}
-  <!-- Its line is there before the list, so that the stage doesn't jump. -->
+  <!-- The strip is rendered before the list has loaded, so that the stage doesn't jump. -->
   <section class="strip" aria-label="More worlds">
     <span class="soft">Open another world:</span>
     {#each bundled.all as world (world.name)}

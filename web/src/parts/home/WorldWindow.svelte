@@ -176,7 +176,7 @@
     font-size: var(--text-xs);
     line-height: 1.3;
   }
-  /* The whole window leads in. */
+  /* Makes the whole card clickable. */
   .enter::after {
     content: '';
     position: absolute;

@@ -73,7 +73,9 @@
   .flat {
     margin-left: 0;
   }
-  /* The lines of the tree: down from a face, along its branches, and over to each of them. */
+  /*
+   * The tree's connecting lines: down from a face, along its branches, and across to each branch.
+   */
   .step:not(.first)::before,
   .step:not(.first, :last-child)::after,
   .told:has(+ .branches)::before {

@@ -20,7 +20,7 @@
 </script>
 
 <svg class="ground" viewBox="0 0 {sheet.w} {sheet.h}" width={sheet.w} height={sheet.h} aria-hidden="true">
-  <!-- Lines of the water, ever fainter, around the land. -->
+  <!-- Progressively fainter water lines around the coast. -->
   <path class="water w3" d={coast} />
   <path class="water w2" d={coast} />
   <path class="water w1" d={coast} />

@@ -4,7 +4,7 @@
   let { kind }: { kind: Landmark } = $props();
 </script>
 
-<!-- Drawn with one pen on a sheet of 64 by 56. -->
+<!-- A line drawing on a 64 by 56 grid. -->
 <svg viewBox="0 0 64 56" aria-hidden="true">
   <path class="ground" d="M4 52c10-3 18 1 28-1s18 2 28 0" />
   {#if kind === 'tower'}

@@ -23,7 +23,7 @@
 
   const nobody = $derived(travels.ready && travels.at.size === 0 && travels.walks.length === 0);
   const read = $derived(travels.reader.passages.at(-1)?.lines[0]?.move ?? null);
-  /** Where one joins in: where the last scene was, or else wherever somebody is. */
+  /** The place to join in at: that of the last scene, or else any place with characters in it. */
   const meeting = $derived.by(() => {
     const peopled = travels.places.filter(({ slug, up }) => up && travels.at.get(slug)?.some(({ outside }) => !outside));
     return peopled.find(({ slug }) => slug === read?.fromSlug) ?? peopled[0];

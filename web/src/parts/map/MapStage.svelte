@@ -21,7 +21,7 @@
   const slugs = $derived(places.map(({ slug }) => slug).join('\n'));
   const geography = $derived(size.w > 0 && slugs !== '' ? mapOf(slugs.split('\n'), size) : null);
   const sites = $derived(new Map(geography?.sites.map((site) => [site.slug, site])));
-  // As much room as a place has to itself.
+  // The space available to each place.
   const cell = $derived(geography?.cell ?? { w: 0, h: 0 });
   const side = $derived(Math.round(Math.min(54, Math.max(SIDE_MIN, Math.min(cell.w, cell.h) * 0.155))));
   const width = $derived(Math.round(cell.w * 0.8));
@@ -63,7 +63,10 @@
     background: light-dark(#cfe0da, #0c2424);
     contain: strict;
   }
-  /* No transform: it would make a layer of each place, and a neighbour's building could cover its faces. */
+  /*
+   * Avoids `transform`, which would give each place its own stacking context, so that a neighbour's
+   * building could cover its faces.
+   */
   .places > li {
     position: absolute;
   }

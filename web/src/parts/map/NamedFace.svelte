@@ -1,7 +1,10 @@
 <script lang="ts">
   import Face from '../Face.svelte';
 
-  /** A face whose name shows while it is pointed at, or the link around it has the focus. `side` is in pixels. */
+  /**
+   * A face that shows its name on hover, or while the surrounding link has focus. `side` is in
+   * pixels.
+   */
   let { name, side, note }: { name: string; side: number; note?: string | undefined } = $props();
 </script>
 

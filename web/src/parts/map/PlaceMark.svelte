@@ -15,7 +15,7 @@
     here: readonly Guest[];
     /** Side of a face, in pixels. */
     side: number;
-    /** Faces that are drawn; the others are counted. */
+    /** The most faces that are drawn. The rest are shown as a count. */
     facesMax: number;
     /** Width that faces may take, in pixels. */
     width: number;
@@ -26,13 +26,16 @@
   }
   let { world, place, here, side, facesMax, width, mark, isTold }: Props = $props();
 
-  /** A smaller place has no room for a button; the column has one. */
+  /** A narrower place has no room for the Join in button, which the column also offers. */
   const JOINED_FROM_PX = 170;
   const shown = $derived(here.slice(0, here.length > facesMax ? facesMax - 1 : facesMax));
   const waiting = $derived(place.waiting ?? 0);
   const others = $derived(here.length - shown.length);
 
-  /** A place is one stop for the Tab key, since a map has dozens of faces; the arrow keys lead to the others. */
+  /**
+   * Each place is a single tab stop, since a map has dozens of faces. The arrow keys move between
+   * its faces.
+   */
   function step(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
     const item = event.currentTarget.parentElement;
     if (event.altKey || (event.key !== 'ArrowRight' && event.key !== 'ArrowLeft')) return;
@@ -97,7 +100,7 @@
     background: var(--action);
     color: var(--action-ink);
   }
-  /* Beside the drawing, where it stays whoever comes and goes. */
+  /* Placed beside the drawing, so that it doesn't move as characters come and go. */
   .place > :global(.join) {
     position: absolute;
     top: var(--s2);
@@ -112,7 +115,7 @@
     margin-top: var(--s1);
     max-width: 100%;
   }
-  /* The name that shows lies over travellers, too. */
+  /* A visible name tag is drawn above travellers too. */
   .here:hover,
   .here:focus-within {
     z-index: 3;

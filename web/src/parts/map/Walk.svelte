@@ -15,14 +15,14 @@
   }
   let { walk, goal, route, side, onend }: Props = $props();
 
-  /** How many of a party are drawn; the others walk behind them, unseen. */
+  /** The most members of a party that are drawn. */
   const SHOWN_MAX = 5;
   const PIXELS_PER_MS = 0.19;
   const MS_MIN = 1_200;
   const MS_MAX = 3_600;
   const STEPS_EACH = 10;
 
-  /** Along the road, easing in and out. */
+  /** Animates the element along the road, easing in and out. */
   function walks(element: HTMLElement): { destroy: () => void } {
     const points = route.slice(1).flatMap((goal, leg) => Array.from({ length: STEPS_EACH + 1 }, (_, step) => along(route[leg] ?? goal, goal, step / STEPS_EACH)));
     const far = points.reduce((sum, { x, y }, at) => sum + Math.hypot(x - (points[at - 1]?.x ?? x), y - (points[at - 1]?.y ?? y)), 0);
@@ -47,7 +47,7 @@
 </div>
 
 <style>
-  /* Side by side, and over the places that they pass. */
+  /* Travellers walk side by side, drawn above the places that they pass. */
   .party {
     position: absolute;
     z-index: 2;

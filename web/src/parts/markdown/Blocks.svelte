@@ -3,10 +3,13 @@
   import Code from './Code.svelte';
   import Spans from './Spans.svelte';
 
-  /** `tabindex` is that of everything in them that takes the focus. */
+  /** `tabindex` is applied to every focusable element in the blocks. */
   let { blocks, tabindex }: { blocks: readonly Block[]; tabindex: number } = $props();
 
-  /** Items count on from the first where all have its number, and otherwise have their own, as in a countdown. */
+  /**
+   * Items that repeat the first item's number are numbered automatically. Others keep their own
+   * number, as in a countdown.
+   */
   const valueOf = (item: Item, first: number | null): number | null => (item.number === first ? null : item.number);
 </script>
 
@@ -25,13 +28,19 @@
   </tr>
 {/snippet}
 
-<!-- An item or a quote takes its direction from its first words, but not from words that have a `dir` of their own. -->
+<!--
+  A list item or quote takes its direction from its first words, but ignores elements that have
+  their own `dir`.
+-->
 {#snippet all(parts: readonly Block[], dir?: 'auto')}
   {#each parts as block, at}
     {at > 0 ? '\n\n' : ''}{#if block.kind === 'paragraph'}
       <p {dir}><Spans spans={block.spans} {tabindex} /></p>
     {:else if block.kind === 'heading'}
-      <!-- Whatever its size, it stands right below the talk's title in the page's outline. -->
+      <!--
+        Always an h2, whatever its size, so that it is directly below the talk's title in the page's
+        outline.
+      -->
       <h2 {dir} data-depth={block.depth}><Spans spans={block.spans} {tabindex} /></h2>
     {:else if block.kind === 'code'}
       <Code language={block.language} text={block.text} {tabindex} />
@@ -114,7 +123,7 @@
     overflow-x: auto;
     scrollbar-width: thin;
   }
-  /* Words stay whole, and the table scrolls. */
+  /* The table scrolls instead of breaking words. */
   table {
     border-collapse: collapse;
     font-size: 0.9em;

@@ -5,8 +5,11 @@
 
   let { language, text, tabindex }: { language: string; text: string; tabindex: number } = $props();
 
-  /** Each so many lines are laid out on their own, so that a new line doesn't cost as much as all before it. */
-  const STRETCH = /(?:[^\n]*\n|[^\n]+){1,40}/g;
+  /**
+   * Splits code into chunks of 40 lines that are laid out separately, so that adding a line doesn't
+   * lay out all the earlier ones again.
+   */
+  const CHUNK = /(?:[^\n]*\n|[^\n]+){1,40}/g;
 
   /** The text that is on the clipboard. */
   let copied = $state<string | null>(null);
@@ -26,7 +29,7 @@
   </div>
   <!-- A region that scrolls must be reachable by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-  <pre {tabindex}><code>{#each text.match(STRETCH) ?? [] as stretch}<span>{stretch}</span>{/each}</code></pre>
+  <pre {tabindex}><code>{#each text.match(CHUNK) ?? [] as chunk}<span>{chunk}</span>{/each}</code></pre>
 </div>
 
 <style>

@@ -2,11 +2,11 @@
   import Image from '@lucide/svelte/icons/image';
   import type { Span } from '../../lib/markdown/blocks';
 
-  /** `tabindex` is that of its links. */
+  /** `tabindex` is applied to its links. */
   let { spans, tabindex }: { spans: readonly Span[]; tabindex?: number | undefined } = $props();
 </script>
 
-<!-- No space may come between the parts: it would be shown. -->
+<!-- There must be no whitespace between the parts, because it would be rendered. -->
 {#snippet all(parts: readonly Span[])}
   {#each parts as span}
     {#if span.kind === 'text'}
@@ -30,7 +30,7 @@
     font-style: italic;
     color: color-mix(in srgb, currentColor 78%, transparent);
   }
-  /* Paler again, it could not be read. */
+  /* Nested emphasis is not made paler again, which would be unreadable. */
   em em {
     color: inherit;
   }

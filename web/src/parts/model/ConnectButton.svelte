@@ -1,7 +1,10 @@
 <script lang="ts">
   import { modelOffer } from '../../lib/model/offer.svelte';
 
-  /** Opens the sheet; only the operator sees it. `hasModel`: one speaks already. `inline`: as small as the text around it. */
+  /**
+   * Opens the sheet. Only the operator sees it. `hasModel`: a model is already connected. `inline`:
+   * the button is as small as the surrounding text.
+   */
   let { hasModel = false, inline = false }: { hasModel?: boolean; inline?: boolean } = $props();
 
   $effect(() => void modelOffer.check());

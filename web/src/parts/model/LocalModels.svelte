@@ -1,7 +1,7 @@
 <script lang="ts">
   import { type ConnectRequest, type FoundProvider, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
 
-  /** The programs on the server's machine that serve models. They are looked for when this is shown. */
+  /** Lists the model servers on the server's machine. The search starts when this is mounted. */
   let { connect }: { connect: (request: ConnectRequest) => Promise<void> } = $props();
 
   type Offer = FoundProvider & { chosen: string };

@@ -5,7 +5,7 @@
 
   let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
 
-  /** `example` is an address, for those that people run themselves and that need no key. */
+  /** `example` is a sample address, for self-hosted providers that need no key. */
   const PROVIDERS = [
     { title: 'Google Gemini', api: 'gemini', example: null, needsAddress: false },
     { title: 'OpenAI', api: 'openai', example: null, needsAddress: false },
@@ -13,7 +13,10 @@
     { title: 'Ollama', api: 'ollama', example: 'http://gpu:11434', needsAddress: true },
     { title: 'Another server with OpenAI’s API', api: 'openai', example: 'http://gpu:8000/v1', needsAddress: true },
   ] as const;
-  /** The entry of the list that leads back to typing a name. No model's name has a space. */
+  /**
+   * The list entry that switches back to typing a name. It can't clash with a model's name, which
+   * has no spaces.
+   */
   const UNLISTED = 'Another name …';
 
   let provider = $state.raw<(typeof PROVIDERS)[number]>(PROVIDERS[0]);
@@ -26,8 +29,8 @@
   let failure = $state<string | null>(null);
   let form = $state<HTMLFormElement>();
 
-  const isAtHome = $derived(!provider.needsAddress && address.trim() === '');
-  const variable = $derived(isAtHome ? status.keyVariables[provider.api] : undefined);
+  const usesDefaultAddress = $derived(!provider.needsAddress && address.trim() === '');
+  const variable = $derived(usesDefaultAddress ? status.keyVariables[provider.api] : undefined);
   const isKeyKept = $derived(status.keepsKey && status.current?.provider === provider.api && (status.current.address ?? '') === address.trim());
   const access = $derived({ provider: provider.api, address, key: variable ? null : key });
 
@@ -37,7 +40,7 @@
     failure = null;
   }
 
-  /** A key that was typed for one provider must not go to the next. */
+  /** Clears the form, so that a key typed for one provider is never sent to another. */
   function startOver(): void {
     address = key = model = '';
     forgetAnswers();
@@ -114,7 +117,7 @@
   {:else}
     <div>
       <label class="label" for="model-key">API key</label>
-      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : isAtHome ? '' : 'Only if it asks for one'} bind:value={key} />
+      <input id="model-key" class="field" type="password" autocomplete="off" aria-describedby="model-key-hint" placeholder={isKeyKept ? 'The one you gave before' : usesDefaultAddress ? '' : 'Only if it asks for one'} bind:value={key} />
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}

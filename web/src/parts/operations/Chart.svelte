@@ -17,7 +17,7 @@
   let box: HTMLElement | undefined = $state();
   let plot: uPlot | null = null;
 
-  /** The newest value is at the right end from the beginning. */
+  /** Pads the values on the left, so that the newest one is always at the right end. */
   function data(): uPlot.AlignedData {
     const x = Array.from({ length: points }, (_, i) => (i + 1 - points) * everySeconds);
     const columns = lines.map(({ values }) => [

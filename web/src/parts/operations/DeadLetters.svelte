@@ -14,7 +14,7 @@
   let failure = $state<string | null>(null);
   let busy = $state(false);
   /** An action that needs confirmation, since it can't be undone. */
-  let sure = $state<string | null>(null);
+  let awaitingConfirmation = $state<string | null>(null);
 
   /** How often to poll for new dead letters. */
   const EVERY_MS = 4_000;
@@ -40,16 +40,16 @@
     }
   }
 
-  async function settle(wish: 'replay' | 'drop', world: string, ids: string[] | 'all'): Promise<void> {
+  async function settle(action: 'replay' | 'drop', world: string, ids: string[] | 'all'): Promise<void> {
     const what = `${world} ${ids}`;
-    if (wish === 'drop' && sure !== what) {
-      sure = what;
+    if (action === 'drop' && awaitingConfirmation !== what) {
+      awaitingConfirmation = what;
       return;
     }
-    sure = null;
+    awaitingConfirmation = null;
     busy = true;
     try {
-      await questions.settleDeadLetters(wish, world, ids);
+      await questions.settleDeadLetters(action, world, ids);
       await load();
     } catch (error) {
       failure = describe(error);
@@ -92,8 +92,8 @@
               <td class="num">
                 {#if mine.has(letter.world)}
                   <button type="button" class="button small" disabled={busy} aria-label="Replay the letter to {letter.inbox}" onclick={() => settle('replay', letter.world, [letter.id])}>Replay</button>
-                  <button type="button" class="button small" disabled={busy} aria-label="{sure === `${letter.world} ${letter.id}` ? 'Really drop' : 'Drop'} the letter to {letter.inbox}" onclick={() => settle('drop', letter.world, [letter.id])}>
-                    {sure === `${letter.world} ${letter.id}` ? 'Really drop it' : 'Drop'}
+                  <button type="button" class="button small" disabled={busy} aria-label="{awaitingConfirmation === `${letter.world} ${letter.id}` ? 'Really drop' : 'Drop'} the letter to {letter.inbox}" onclick={() => settle('drop', letter.world, [letter.id])}>
+                    {awaitingConfirmation === `${letter.world} ${letter.id}` ? 'Really drop it' : 'Drop'}
                   </button>
                 {/if}
               </td>
@@ -107,7 +107,7 @@
       {#each [...new Set(letters.map((letter) => letter.world))].filter((world) => mine.has(world)) as world (world)}
         <button type="button" class="button small" disabled={busy} onclick={() => settle('replay', world, 'all')}>Replay all of {world}</button>
         <button type="button" class="button small" disabled={busy} onclick={() => settle('drop', world, 'all')}>
-          {sure === `${world} all` ? `Really drop all of ${world}` : `Drop all of ${world}`}
+          {awaitingConfirmation === `${world} all` ? `Really drop all of ${world}` : `Drop all of ${world}`}
         </button>
       {/each}
     </p>

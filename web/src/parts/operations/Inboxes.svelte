@@ -15,12 +15,12 @@
   let { list, more, history, error }: Props = $props();
 
   const ROWS_MAX = 60;
-  /** A pause in typing after which the list changes. */
+  /** How long typing must pause before the list is filtered. */
   const TYPING_MS = 250;
   let opened = $state<string | null>(null);
   let typing: ReturnType<typeof setTimeout> | undefined;
 
-  const wish = $derived({ inbox: router.query.get('inbox') ?? '', world: router.query.get('world') ?? '' });
+  const filter = $derived({ inbox: router.query.get('inbox') ?? '', world: router.query.get('world') ?? '' });
   // The deepest inboxes matter most; otherwise they keep their order.
   const rows = $derived(
     list === null || list.length <= ROWS_MAX
@@ -31,29 +31,29 @@
 
   function type(text: string): void {
     clearTimeout(typing);
-    typing = setTimeout(() => router.ask({ ...wish, inbox: text.trim() }), TYPING_MS);
+    typing = setTimeout(() => router.ask({ ...filter, inbox: text.trim() }), TYPING_MS);
   }
 </script>
 
 <section aria-labelledby="inboxes">
   <div class="tools">
     <h2 id="inboxes">Inboxes</h2>
-    <div class="wishes">
+    <div class="filters">
       {#if worlds.all && worlds.all.length > 1}
         <label class="hidden-text" for="inbox-world">World</label>
-        <select id="inbox-world" class="field" value={wish.world} onchange={(e) => router.ask({ ...wish, world: e.currentTarget.value })}>
+        <select id="inbox-world" class="field" value={filter.world} onchange={(e) => router.ask({ ...filter, world: e.currentTarget.value })}>
           <option value="">All worlds</option>
           {#each worlds.all as world (world.name)}<option value={world.name}>{world.title}</option>{/each}
         </select>
       {/if}
       <label class="hidden-text" for="inbox-name">Part of an inbox’s name</label>
-      <input id="inbox-name" type="search" class="field" maxlength="120" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder="Part of its name" value={wish.inbox} oninput={(e) => type(e.currentTarget.value)} />
+      <input id="inbox-name" type="search" class="field" maxlength="120" autocomplete="off" autocapitalize="none" spellcheck="false" placeholder="Part of its name" value={filter.inbox} oninput={(e) => type(e.currentTarget.value)} />
     </div>
   </div>
   {#if list === null}
     <p class="soft">{error ? `Can’t be loaded: ${error}` : 'Asking …'}</p>
   {:else if list.length === 0}
-    <p class="soft">{wish.inbox || wish.world ? 'No inbox has that name.' : 'The bus has no inboxes yet.'}</p>
+    <p class="soft">{filter.inbox || filter.world ? 'No inbox has that name.' : 'The bus has no inboxes yet.'}</p>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="wide" tabindex="0" role="group" aria-label="Table of inboxes">
@@ -113,12 +113,12 @@
   .tools h2 {
     margin: 0;
   }
-  .wishes {
+  .filters {
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2);
   }
-  .wishes .field {
+  .filters .field {
     width: 12rem;
   }
   .name {

@@ -6,7 +6,7 @@
   interface Props {
     list: readonly RoleProcess[] | null;
     error: string | null;
-    onset: (id: string, wish: 'stop' | 'start') => Promise<void>;
+    onset: (id: string, action: 'stop' | 'start') => Promise<void>;
   }
   let { list, error, onset }: Props = $props();
 
@@ -14,11 +14,11 @@
   let busy = $state<string | null>(null);
   let failure = $state<string | null>(null);
 
-  async function set(id: string, wish: 'stop' | 'start'): Promise<void> {
+  async function set(id: string, action: 'stop' | 'start'): Promise<void> {
     busy = id;
     failure = null;
     try {
-      await onset(id, wish);
+      await onset(id, action);
     } catch (cause) {
       failure = cause instanceof Error ? cause.message : 'It can’t be done.';
     } finally {
@@ -63,9 +63,9 @@
                 {#if role.supervised && role.role === 'gateway'}
                   <span class="soft">serves this page</span>
                 {:else if role.supervised && role.host}
-                  {@const wish = role.wanted === 'stopped' ? 'start' : 'stop'}
-                  <button type="button" class="button small" disabled={busy === role.id} onclick={() => set(role.id, wish)} aria-label="{wish} {role.role} {whom}">
-                    {wish === 'stop' ? 'Stop' : 'Start'}
+                  {@const action = role.wanted === 'stopped' ? 'start' : 'stop'}
+                  <button type="button" class="button small" disabled={busy === role.id} onclick={() => set(role.id, action)} aria-label="{action} {role.role} {whom}">
+                    {action === 'stop' ? 'Stop' : 'Start'}
                   </button>
                 {/if}
               </td>

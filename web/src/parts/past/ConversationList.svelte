@@ -15,7 +15,7 @@
   import SearchBox from '../SearchBox.svelte';
   import Snippet from '../conversations/Snippet.svelte';
 
-  /** Null: of all worlds. */
+  /** If `world` is null, the conversations of all worlds are listed. */
   let { world }: { world: string | null } = $props();
 
   type Page = { what: 'list'; items: Conversation[] } | { what: 'found'; items: Found[] };
@@ -23,7 +23,7 @@
   const KINDS = { duet: 'For two', side: 'Behind a back', group: 'In a group', scene: 'A scene', feed: 'Posts', session: 'With a person' };
   const RETRY_MS = 3_000;
   const PAGE = 50;
-  /** Items that one page holds at most: beyond it the reader narrows the search. */
+  /** The most items that are shown. To see others, the user must narrow the search. */
   const ITEMS_MAX = 1_000;
 
   const filter = $derived({
@@ -40,7 +40,7 @@
   /** Retries automatically after a transient failure. */
   let retry: ReturnType<typeof setTimeout> | undefined;
   let busy = $state(false);
-  let turn = 0;
+  let latestRequest = 0;
 
 
   $effect(() => {
@@ -50,8 +50,8 @@
   });
 
   function change(name: keyof typeof filter, value: string): void {
-    const wish = { ...filter, [name]: value };
-    router.ask({ ...kept(), ...wish, sort: wish.q === '' || wish.sort === 'best' ? '' : wish.sort });
+    const changed = { ...filter, [name]: value };
+    router.ask({ ...kept(), ...changed, sort: changed.q === '' || changed.sort === 'best' ? '' : changed.sort });
   }
 
   /** The URL's parameters other than filters: the current world and list. */
@@ -62,8 +62,8 @@
 
   /** Loads the first page of the list, or the page after `cursor`. The latest request wins. */
   async function load(cursor: string | null): Promise<void> {
-    turn += 1;
-    const mine = turn;
+    latestRequest += 1;
+    const request = latestRequest;
     clearTimeout(retry);
     busy = true;
     const { q, status, kind, participant, sort } = filter;
@@ -71,25 +71,25 @@
     try {
       if (q === '') {
         const list = await questions.conversations({ world: world ?? '', status, kind, participant, ...part });
-        if (mine !== turn) return;
+        if (request !== latestRequest) return;
         const before = cursor !== null && page?.what === 'list' ? page.items : [];
         failure = null;
         page = { what: 'list', items: [...before, ...list.items] };
         next = list.nextCursor;
       } else {
         const list = await questions.search({ q, world: world ?? '', sort, ...part });
-        if (mine !== turn) return;
+        if (request !== latestRequest) return;
         const before = cursor !== null && page?.what === 'found' ? page.items : [];
         failure = null;
         page = { what: 'found', items: [...before, ...list.items] };
         next = list.nextCursor;
       }
     } catch (error) {
-      if (mine !== turn) return;
+      if (request !== latestRequest) return;
       failure = plainly(error);
       if (isPassing(error)) retry = setTimeout(() => void load(cursor), RETRY_MS);
     } finally {
-      if (mine === turn) busy = false;
+      if (request === latestRequest) busy = false;
     }
   }
 

@@ -14,12 +14,12 @@
   interface Props {
     world: World;
     reader: Reader<Line>;
-    /** What went wrong last; the column shows it above its buttons. */
+    /** The latest error, which the column shows above its buttons. */
     failure: string | null;
-    /** Beside the note on who speaks. */
+    /** Content shown beside the note that says who writes the lines. */
     head?: Snippet;
     passage: Snippet<[Passage<Line>]>;
-    /** Why there is nothing to read just now, if that needs saying. */
+    /** A message that explains why there is nothing to read, or null if none is needed. */
     silence: string | null;
     actions: Snippet;
   }
@@ -30,7 +30,7 @@
 
   let list: HTMLElement | undefined = $state();
   let isHeld = $state(false);
-  /** The reader has gone back to earlier lines. */
+  /** The user has scrolled back to earlier lines. */
   let isBack = $state(false);
   let top = 0;
 
@@ -129,7 +129,10 @@
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  /* Too narrow for all four in a row. It doesn't depend on who is talking, so that nothing jumps. */
+  /*
+   * Too narrow for all four in one row. The layout doesn't depend on who is talking, so that
+   * nothing jumps.
+   */
   @container head (width < 25rem) {
     .who-speaks {
       flex-direction: column;

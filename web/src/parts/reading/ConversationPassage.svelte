@@ -40,7 +40,7 @@
   .passage:not(:last-child) {
     padding-bottom: var(--s3);
   }
-  /* Who talks, and that it is played again, is said for as long as it is read. */
+  /* The speakers' names and the replay mark stay visible while the passage is read. */
   .title {
     position: sticky;
     top: 0;

@@ -137,7 +137,7 @@
       border-top-color: var(--brass);
     }
   }
-  /* A low window has the menu at its top, in words alone. */
+  /* In a short window, the menu is at the top and has no icons. */
   @media (width <= 46rem) and (height <= 30rem) {
     .wordmark,
     nav :global(svg) {

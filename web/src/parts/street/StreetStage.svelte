@@ -35,7 +35,10 @@
   const places = $derived(new Map(residents.map(({ name }, at) => [name, street?.windows[at]])));
   const read = $derived(line ? [...new Set([line.from, ...line.to.slice(0, 3)])] : []);
 
-  /** Many windows as one path: a crowd costs the page no more than a few. */
+  /**
+   * Draws many windows as one SVG path, so that a large cast is no slower to render than a small
+   * one.
+   */
   const pathOf = (windows: Iterable<{ x: number; y: number } | undefined>): string =>
     [...windows].map((at) => (at && street ? `M${at.x.toFixed(0)} ${at.y.toFixed(0)}h${street.side}v${street.side}h-${street.side}z` : '')).join('');
 
@@ -78,7 +81,7 @@
           {@const at = places.get(name)}
           {#if at}
             <li class:read={read.includes(name)} class:close={!hasFaces} style:transform="translate({at.x}px, {at.y}px)">
-              <!-- The keyboard finds them in the column and under People. -->
+              <!-- Keyboard users can reach these characters in the column and under People. -->
               <a class="person" tabindex="-1" href={casts.page(world.name, name)} title={name} aria-label={name}>
                 <Face {name} size={hasFaces ? 'calc(var(--side) * 0.86)' : '2.25rem'} />
                 {#if line?.from === name}<Speaks />{/if}

@@ -22,7 +22,10 @@
 
   const NAMED_FROM = 22;
   const MOODY_FROM = 20;
-  /** Weather, since a second face would contradict a portrait that always grins. */
+  /**
+   * Moods are shown as weather icons, since a second face would contradict a portrait that always
+   * grins.
+   */
   const signs = { cross: CloudLightning, sour: CloudRain, even: null, warm: CloudSun, bright: Sun };
   const word = $derived(moodWord(mood));
   const Sign = $derived(signs[word]);

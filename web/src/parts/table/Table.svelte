@@ -7,7 +7,10 @@
   const ry = $derived(Math.max(0, table.ry - radius * 0.62));
   const { x, y } = $derived(table.centre);
   const scale = $derived(Math.max(0.7, radius / 46));
-  /** Soft patches, since on this table every line means that somebody talks. In parts of its radii, and degrees. */
+  /**
+   * The marble has soft patches rather than veins, since a line on this table means that somebody
+   * is talking. Positions and sizes are fractions of the radii, and `tilt` is in degrees.
+   */
   const CLOUDS = [
     { across: -0.45, down: -0.5, length: 0.6, breadth: 0.2, tilt: -18 },
     { across: 0.5, down: -0.25, length: 0.45, breadth: 0.16, tilt: -32 },

@@ -23,7 +23,10 @@
   /** Notes per second in a crowd; nobody could follow more. */
   const NOTES_PER_SECOND = 30;
   const THREADS_MAX = 40;
-  /** More than this is a crowd: no cups, and notes fly for all that is said, not only for what is read. */
+  /**
+   * A larger cast counts as a crowd: it has no cups, and notes fly for every line, not only the one
+   * being read.
+   */
   const FEW = 16;
   /** Beyond this many pixels, the extra sharpness isn't worth the canvas's cost. */
   const CANVAS_PIXELS_MAX = 4_000_000;
@@ -272,7 +275,10 @@
     width: 0;
     height: 0;
   }
-  /* A layer for each of a crowd costs more in every frame than it saves when they move. */
+  /*
+   * In a crowd, a compositing layer per face costs more in every frame than it saves when the faces
+   * move.
+   */
   .few .seat {
     will-change: transform;
   }

@@ -22,7 +22,7 @@
   let perWeek = $state(2);
   let outcome = $state.raw<{ text: string; failed: boolean } | null>(null);
 
-  /** Characters write first to those with an account, and only if those could begin a talk with them. */
+  /** Check-ins require an account, and a character with whom the user could begin a talk. */
   const hasCheckIns = $derived(isCheckInKnown && acquaintance.id !== null && Boolean(gallery().find(acquaintance.id)));
 
   async function attempt(act: () => Promise<unknown>, done: string): Promise<void> {
@@ -47,7 +47,7 @@
     void attempt(() => acquaintance.allow(reason, time, perWeek), 'Their line will come in your latest talk.');
   }
 
-  // A character who was named by a slug has an id once the notebook is read.
+  // A character who is identified by a slug has an id only after the notebook has loaded.
   $effect(() => {
     if (acquaintance.id !== null) untrack(() => void attempt(load, ''));
   });

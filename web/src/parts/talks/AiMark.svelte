@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Tells a character from a person, where both sit at one table.
+  // Marks a speaker as an AI character, at tables that have both people and characters.
 </script>
 
 <span class="soft" title="An AI character">AI</span>

@@ -10,15 +10,17 @@
   import Confirm from '../Confirm.svelte';
   import BringCharacters from './seats/BringCharacters.svelte';
 
-  /** What can become of a talk for two: a table for several, a new talk, or nothing. */
+  /**
+   * Actions for a talk for two: turn it into a table for several, begin a new talk, or delete it.
+   */
   let { talk, company }: { talk: ChatTalk; company: Company } = $props();
 
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
-  let asksFirst = $state(false);
+  let isConfirmingDelete = $state(false);
 
   const { name, world } = $derived(company);
-  /** Null where they are gone. */
+  /** Null if the character no longer exists. */
   const character = $derived(talk.state === 'ended' ? null : company.character);
 
   async function attempt(act: () => Promise<void>): Promise<void> {
@@ -50,7 +52,7 @@
     <h3>More at the table</h3>
     <p class="soft">The talk goes on as a table for several. Whoever joins knows nothing of what was said before, unless you share the story.</p>
     <button type="button" class="button small" disabled={isBusy} onclick={() => attempt(() => talk.invite())}><UserPlus size={16} aria-hidden="true" /> Invite a person</button>
-    <!-- The first newcomer makes it a room, and this sheet goes. -->
+    <!-- Adding the first newcomer turns the talk into a room, which closes this sheet. -->
     <BringCharacters {talk} {world} seated={[{ name, role: 'ai', character: character.slug }]} isSingle />
   </section>
 {/if}
@@ -63,12 +65,12 @@
     </div>
     <p class="soft">In a blank talk, {name} recalls nothing from your other talks. Nothing is erased.</p>
   {/if}
-  {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (asksFirst = true)}>Delete this talk</button>{/if}
+  {#if talk.session !== null}<button type="button" class="button danger" onclick={() => (isConfirmingDelete = true)}>Delete this talk</button>{/if}
 </section>
 
-{#if asksFirst && talk.session !== null}
+{#if isConfirmingDelete && talk.session !== null}
   {@const { session } = talk}
-  <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(session)} onclose={() => (asksFirst = false)} />
+  <Confirm title="Delete the talk with {name}?" text="Everything said in it is deleted permanently. Branches keep their copies." drop={() => drop(session)} onclose={() => (isConfirmingDelete = false)} />
 {/if}
 
 <style>

@@ -8,7 +8,7 @@
     talk: Talk;
     /** The box's label and placeholder. */
     label: string;
-    /** The line can't go yet, whatever it says. */
+    /** Sending is disabled, whatever the text is. */
     isHeld?: boolean;
     /** An empty text means "go on". */
     onsay: (text: string) => void;
@@ -41,7 +41,7 @@
     // An input method that is choosing a word uses Enter for itself.
     if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
     event.preventDefault();
-    // A key that is held down would ask for line after line.
+    // Ignore key repeats, which would request one line after another.
     if (!event.repeat) say();
   }
 </script>
@@ -83,7 +83,10 @@
     align-items: end;
     gap: var(--s2);
   }
-  /* As tall as what is written, up to a limit: the same text, unseen, stands behind the field. */
+  /*
+   * The box grows with its text, up to a limit. A hidden copy of the text behind the field sets the
+   * height.
+   */
   .box {
     --tall: 9rem;
     flex: 1;
@@ -134,7 +137,7 @@
       clip-path: inset(50%);
     }
   }
-  /* Over an on-screen keyboard the words come first. */
+  /* Above an on-screen keyboard, leave the space to the text. */
   @media (height <= 30rem) {
     .hint {
       display: none;

@@ -10,7 +10,7 @@
     failure = null;
     try {
       await talk.dismissAlarm();
-      // A talk that is only being read has no connection over which the changed lines could come.
+      // An idle talk has no connection, so open one to receive the changed lines.
       talk.open();
       ondone?.();
     } catch (error) {

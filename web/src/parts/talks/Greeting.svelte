@@ -5,7 +5,10 @@
   import TalkFace from './TalkFace.svelte';
   import Versions from './Versions.svelte';
 
-  /** The words that open a talk. Until something is said, its owner may choose among those of the card. */
+  /**
+   * The greeting that opens a talk. Until something is said, the owner may choose among the card's
+   * greetings.
+   */
   let { talk, company }: { talk: AnyTalk; company: Company } = $props();
 
   let isBusy = $state(false);

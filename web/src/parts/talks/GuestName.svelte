@@ -3,7 +3,10 @@
   import { me } from '../../lib/me.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
-  /** Asks a guest for a name. It stands inside the form of the talk's box, so it can't be a form itself. */
+  /**
+   * Asks a guest for a name. It is rendered inside the composer's form, so it can't be a form
+   * itself.
+   */
   let { talk }: { talk: Talk } = $props();
 
   const QUESTION = 'What should they call you?';
@@ -50,7 +53,7 @@
     min-height: 2rem;
     padding-block: 0;
   }
-  /* Over an on-screen keyboard the words come first. */
+  /* Above an on-screen keyboard, leave the space to the text. */
   @media (height <= 30rem) {
     .asks:not(:focus-within) {
       display: none;

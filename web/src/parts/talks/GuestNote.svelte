@@ -12,7 +12,7 @@
   const left = $derived(me.account?.guest?.linesLeft ?? 0);
   const latest = $derived(talk.lines.at(-1)?.id);
 
-  // The server counts, over all talks and tabs.
+  // Refetch the count from the server, which counts lines across all talks and tabs.
   $effect(() => {
     void [latest, talk.failure];
     untrack(() => void me.recount());

@@ -6,7 +6,7 @@
   interface Props {
     /** Where to get help, in the user's language. */
     text: string;
-    /** What stands below the text. */
+    /** Content shown below the text. */
     children?: Snippet | undefined;
   }
   let { text, children }: Props = $props();

@@ -7,7 +7,7 @@
 
   let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
 
-  /** Shown while the server can't be asked. */
+  /** Shown until the server responds, or if it can't be reached. */
   const WITHOUT_SERVER = 'If somebody is in danger right now, call your local emergency number. findahelpline.com has helplines for many countries.';
 
   const world = $derived(company.world?.name);

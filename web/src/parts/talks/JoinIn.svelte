@@ -3,12 +3,12 @@
   import { worlds } from '../../lib/worlds.svelte';
 
   interface Props {
-    /** Nothing is shown where this world has no rooms. */
+    /** Nothing is shown if this world has no rooms. */
     world: string;
     target: JoinTarget;
     /** Distinguishes this button from others on the page: "with Ross and Rachel". */
     where: string;
-    /** `where` is shown, too. */
+    /** Also shows `where` in the button's visible text. */
     spelled?: boolean;
     look?: 'primary' | 'plain' | 'tiny';
   }

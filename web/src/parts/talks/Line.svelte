@@ -13,14 +13,14 @@
     by: 'own' | 'person' | 'ai';
     name: string;
     face?: Snippet;
-    /** People and characters sit together here, and have to be told apart. */
+    /** The table has both people and characters, so characters are marked as AI. */
     isMixed?: boolean;
     to?: readonly string[] | undefined;
     isWhisper?: boolean | undefined;
     text: string;
     /** `typing`: a character is writing it; `unsent`: the server does not have it yet. */
     stage?: 'said' | 'typing' | 'unsent';
-    /** More of its text is coming. */
+    /** Its text is still streaming in. */
     isGrowing?: boolean;
     /** Content shown instead of its text, and below it. */
     editor?: Snippet | undefined;

@@ -12,7 +12,9 @@
   let { Icon, label, onclick, isOff = false, isPlain = false }: Props = $props();
 </script>
 
-<!-- A button that is disabled would lose the focus while its answer is written. -->
+<!--
+  Uses aria-disabled, because a disabled button would lose the focus while the answer is written.
+-->
 <button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} onclick={() => isOff || onclick()}>
   <Icon size={15} aria-hidden="true" /><span class:hidden-text={isPlain}>{label}</span>
 </button>

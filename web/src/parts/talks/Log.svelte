@@ -11,7 +11,10 @@
 
   interface Props {
     talk: Talk;
-    /** The items before the first line, of each line (with the one before it), of the answer that is being written, and after the latest. */
+    /**
+     * Snippets for the start of the talk, each line (given with the previous line), the answer
+     * being written, and the end of the talk.
+     */
     beginning: Snippet;
     line: Snippet<[TalkLine, TalkLine | undefined]>;
     typing: Snippet;
@@ -37,7 +40,10 @@
   const before = $derived(new Map(shown.map(({ id }, at) => [id, talk.lines[view.start + at - 1]])));
   const isTyping = $derived(talk.typing !== null && view.isAtEnd);
   const answered = $derived(talk.typing?.answers ?? null);
-  /** Null stands for the answer that is being written. In one list with the lines, neither is drawn anew for the other. */
+  /**
+   * Null stands for the answer being written. It is in the same keyed list as the lines, so that
+   * reordering recreates neither.
+   */
   const items = $derived.by(() => {
     const lines: (TalkLine | null)[] = asBegun(shown, talk.overtakers);
     if (!isTyping) return lines;
@@ -47,8 +53,8 @@
   const isAtStart = $derived(view.start === 0 && !talk.hasEarlier);
   const wanted = $derived(lineOfHash(router.hash));
 
-  // The box grows with its text. Waiting for the heights would leave a moment in which a window that was moved looks
-  // like a reader who scrolled.
+  // The text box grows with the draft, so scroll as soon as the draft changes. Waiting for the new
+  // heights would briefly make the resize look as if the user had scrolled.
   $effect(() => {
     void [listHeight, linesHeight, shown, talk.draft];
     untrack(toEnd);
@@ -58,7 +64,7 @@
     if (id !== null && talk.isLoaded) untrack(() => void goTo(id));
   });
 
-  /** Keeps the latest line in sight again, wherever the reader had scrolled. */
+  /** Scrolls to the latest line and keeps following new lines. */
   export function follow(): void {
     follows = true;
     flushSync(() => view.follow());
@@ -86,11 +92,11 @@
     follows = false;
     view.hold();
     if (list.scrollTop < EDGE_PX) void showEarlier();
-    else if (belowPx < EDGE_PX && !view.isAtEnd) inPlace(() => view.later());
+    else if (belowPx < EDGE_PX && !view.isAtEnd) keepingPosition(() => view.later());
   }
 
-  /** Leaves the reader at the same line while lines come and go around it. */
-  function inPlace(change: () => void): void {
+  /** Applies a change to the visible lines while keeping the scroll position at the same line. */
+  function keepingPosition(change: () => void): void {
     if (!list) return;
     const { top } = list.getBoundingClientRect();
     const anchor = [...list.querySelectorAll('li[id]')].find((item) => item.getBoundingClientRect().bottom > top);
@@ -119,7 +125,7 @@
   async function showEarlier(): Promise<void> {
     if (isAtStart || (view.start < STEP && talk.hasEarlier && !(await load(() => talk.loadEarlier())))) return;
     follows = false;
-    inPlace(() => view.earlier());
+    keepingPosition(() => view.earlier());
   }
 
   /** Shows this line, or else the first. */
@@ -139,7 +145,7 @@
     heights = [list.clientHeight, list.scrollHeight];
   }
 
-  /** The button that was pressed goes away. */
+  /** Moves the focus to the list first, because the pressed button is about to disappear. */
   function pressed(action: () => unknown): void {
     list?.focus({ preventScroll: true });
     void action();
@@ -162,7 +168,7 @@
       {#if view.isAtEnd}
         {@render ending()}
       {:else}
-        <li class="more"><button type="button" class="button small" onclick={() => pressed(() => inPlace(() => view.later()))}>Later lines</button></li>
+        <li class="more"><button type="button" class="button small" onclick={() => pressed(() => keepingPosition(() => view.later()))}>Later lines</button></li>
       {/if}
     </ol>
   </div>
@@ -181,7 +187,7 @@
     position: relative;
     grid-row: 2;
   }
-  /* Nothing in it is laid out anew for a key that is typed below. */
+  /* Typing in the box below must not trigger a new layout of the log. */
   .scroll {
     position: absolute;
     inset: 0;

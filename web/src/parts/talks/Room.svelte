@@ -32,12 +32,12 @@
 
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
-  /** Who has just asked for an invitation link gets to see it. */
+  /** If the user has just created an invitation link, open the sheet that shows it. */
   let showsSeats = $state(untrack(() => (!isWide.current || company.world?.mystery !== undefined) && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
 
   let showsNotes = $state(false);
 
-  /** In a mystery the notebook has the place beside the talk. */
+  /** In a mystery, the notebook takes the space beside the talk. */
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
   const hasSeatsBeside = $derived(isWide.current && !caseWorld);
   const table = $derived(talk instanceof RoomTalk ? talk : null);
@@ -62,7 +62,7 @@
     lines?.follow();
   }
 
-  /** Puts a question or a note to all who are there. */
+  /** Sends a question or a note to everybody present. */
   function put(words: string): void {
     showsNotes = false;
     say(table ? `Everybody: ${words}` : words);

@@ -9,7 +9,9 @@
   /** `children` are the buttons for the whole talk. */
   let { talk, company, children }: { talk: AnyTalk; company: Company; children: Snippet } = $props();
 
-  /** The page of the one character, where everybody may see it. */
+  /**
+   * The URL of the character's page, if the talk has exactly one character and the page is public.
+   */
   const profile = $derived.by(() => {
     const { character, faces } = company;
     if (character) return character.visibility === 'public' ? to.character(character.world, character.slug) : null;
@@ -80,7 +82,10 @@
     clip-path: inset(50%);
     pointer-events: none;
   }
-  /* With large text there is room for the name or the face. The icons don't grow, so their buttons need not either. */
+  /*
+   * With large text there is room for the name or the face, but not both. The icons don't scale, so
+   * their buttons don't need to either.
+   */
   @media (width < 20rem) {
     .portrait {
       display: none;
@@ -89,7 +94,7 @@
       width: 44px;
     }
   }
-  /* Over an on-screen keyboard the words come first. */
+  /* Above an on-screen keyboard, leave the space to the text. */
   @media (height <= 20rem) {
     .head {
       display: none;

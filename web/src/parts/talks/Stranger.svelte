@@ -12,7 +12,7 @@
   interface Props {
     /** The id of the character whose link the visitor followed. */
     character: string | null;
-    /** The address is that of somebody's talk. */
+    /** The URL refers to an existing talk. */
     isTalk: boolean;
   }
   let { character, isTalk }: Props = $props();

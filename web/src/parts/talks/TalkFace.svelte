@@ -4,7 +4,7 @@
   import Face from '../Face.svelte';
   import MemberFace from './MemberFace.svelte';
 
-  /** Whom a talk is with: one face, or up to three in the same room. */
+  /** Whom a talk is with: one character, or a room's members, of whom up to three are shown. */
   type Company = { name: string; character: string } | { world: string; others: readonly Member[] };
   let { of, size }: { of: Company; size: string } = $props();
 

@@ -8,7 +8,9 @@
   /** `current` is the id of the one that is open. */
   let { talks, current = null }: { talks: readonly ListedTalk[]; current?: string | null } = $props();
 
-  /** What a talk is about, where that is more than whom it is with; else its last words. */
+  /**
+   * The talk's title, unless it is empty or just lists the members' names. Otherwise its last line.
+   */
   function subjectOf(talk: ListedTalk): string {
     const { title, last } = talk;
     const isNames = talk.kind === 'room' && talk.others.some(({ name }) => title.split(', ').includes(name));
@@ -18,7 +20,10 @@
 
   const lookOf = (talk: ListedTalk): string => `${talk.name}\n${subjectOf(talk)}`;
   const looks = $derived(talks.map(lookOf));
-  /** A branch has the name and the words of its origin; only when they were begun tells them apart. */
+  /**
+   * A branch has the same name and subject as its source, so only their start times tell them
+   * apart.
+   */
   const hasTwin = (talk: ListedTalk): boolean => looks.indexOf(lookOf(talk)) !== looks.lastIndexOf(lookOf(talk));
 </script>
 

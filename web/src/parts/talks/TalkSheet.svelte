@@ -8,7 +8,7 @@
   import Sheet from '../Sheet.svelte';
   import ChatChoices from './ChatChoices.svelte';
 
-  /** What the owner chooses for a talk. */
+  /** The settings that the owner can change for a talk. */
   let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
 
   const id = $derived(talk instanceof ChatTalk ? talk.session : talk.id);
@@ -21,10 +21,10 @@
 
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    const wish = { ...(title === before.title ? {} : { title }), ...(note === before.note ? {} : { note }) };
+    const changes = { ...(title === before.title ? {} : { title }), ...(note === before.note ? {} : { note }) };
     try {
-      if (Object.keys(wish).length > 0) await talk.change(wish);
-      if (id !== null && 'title' in wish) talkList().retitle(id, talk.details?.title ?? title);
+      if (Object.keys(changes).length > 0) await talk.change(changes);
+      if (id !== null && 'title' in changes) talkList().retitle(id, talk.details?.title ?? title);
       onclose();
     } catch (error) {
       failure = plainly(error);

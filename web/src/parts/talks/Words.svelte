@@ -9,7 +9,10 @@
     text: string;
     /** A character's words are Markdown; a person's stay as typed. */
     isAnswer: boolean;
-    /** More of it is coming. Screen readers get it when it is whole, so until then nothing in it is a stop for Tab. */
+    /**
+     * The text is still streaming in. Screen readers get it once it is complete, so until then
+     * nothing in it is a tab stop.
+     */
     isGrowing?: boolean;
   }
   let { text, isAnswer, isGrowing = false }: Props = $props();

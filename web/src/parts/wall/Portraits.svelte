@@ -10,7 +10,10 @@
   import StageAndColumn from '../world/StageAndColumn.svelte';
   import Wall from './Wall.svelte';
 
-  /** A world in which nobody listens in: its characters introduce themselves. */
+  /**
+   * The view of a world whose conversations can't be watched. Its characters introduce themselves
+   * instead.
+   */
   let { world }: { world: World } = $props();
 
   const INTRODUCED_MAX = 12;

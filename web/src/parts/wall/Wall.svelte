@@ -7,7 +7,7 @@
   import Face from '../Face.svelte';
   import Speaks from '../world/Speaks.svelte';
 
-  /** `speaker`: the name of whoever is being read. */
+  /** `speaker`: the name of the character whose line is being read. */
   let { world, cast, speaker }: { world: string; cast: readonly Character[]; speaker: string | null } = $props();
 
   /** The height-to-width ratio of a portrait with its name, and the smallest width at which it is recognisable. */

@@ -18,7 +18,7 @@
   const FACES_MAX = 14;
   let typed = $state('');
   const found = $derived(cast.filter((one) => holds(one.name, typed)));
-  // Whoever is chosen stays in sight.
+  // The chosen character stays visible.
   const shown = $derived([...new Set([...found.slice(0, FACES_MAX), ...cast.filter(({ slug }) => slug === chosen)])]);
 </script>
 

@@ -27,7 +27,10 @@
   offerPictures((name) => casts.picture(world.name, name));
 </script>
 
-<!-- The same for every page of every world. Beside the stage the world's name is the heading; other pages have their own. -->
+<!--
+  The frame for every page of a world. On the Now tab the world's name is the heading; other pages
+  have their own.
+-->
 <div class="frame" class:fills={tab === 'Now'} data-stage={stageOf(world)}>
   <div>{@render strip?.()}</div>
   <div class="head">

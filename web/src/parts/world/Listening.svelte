@@ -32,7 +32,7 @@
   // Text comes first: the stage and its cast load once there is something to read, or it is clear that there is
   // nothing.
   const cast = $derived((live.ready ? casts.of(world.name) : undefined) ?? []);
-  /** The user joins those who were heard last, but never a whispered conversation. */
+  /** Join in leads to the most recently shown conversation, but never to a whispered one. */
   const latest = $derived(live.reader.passages.findLast(({ lines }) => lines[0]?.conversationKind !== 'side'));
   const silence = $derived.by(() => {
     if (!live.ready) return live.error ? `${live.error} The page tries again by itself.` : 'Listening …';

@@ -7,9 +7,9 @@
 
   interface Props {
     world: World;
-    /** The reading is paused on this page alone: that is all a visitor can do. */
+    /** Reading is paused on this page only. A visitor can't pause the world itself. */
     isHeld: boolean;
-    /** What went wrong, or null once it is tried again. */
+    /** Called with an error message, or with null when a new attempt starts. */
     onfailure: (text: string | null) => void;
   }
   let { world, isHeld = $bindable(), onfailure }: Props = $props();

@@ -1,6 +1,8 @@
 <script lang="ts"></script>
 
-<!-- A small bubble at the face of whoever is being read: the words themselves are in the column. -->
+<!--
+  A small speech bubble beside the current speaker's face. The words themselves are in the column.
+-->
 <svg class="bubble" viewBox="0 0 34 26" aria-hidden="true">
   <path d="M9 1h16a8 8 0 0 1 0 18H13l-8 6 1.5-6.5A8.5 8.5 0 0 1 9 1Z" />
   <circle cx="10" cy="10" r="1.8" /><circle cx="17" cy="10" r="1.8" /><circle cx="24" cy="10" r="1.8" />

@@ -3,9 +3,9 @@
 
   interface Props {
     stage: Snippet;
-    /** Where everything is read. It gets a height, and scrolls by itself. */
+    /** The column with the text. It has a fixed height and scrolls independently. */
     column: Snippet;
-    /** The stage's height where it stands above the column, as on a phone. */
+    /** The stage's height when it is above the column, as on a phone. */
     stageHeight?: string;
   }
   let { stage, column, stageHeight = 'clamp(12rem, 50svh - 11rem, 28rem)' }: Props = $props();

@@ -40,7 +40,7 @@
       onclose();
     } catch (error) {
       failure = plainly(error);
-      // With no response, it may have started anyway.
+      // After a transient failure the conversation may have started anyway, so keep the same key.
       if (!isPassing(error)) attempt += 1;
     } finally {
       busy = false;

@@ -19,7 +19,7 @@
     greeting: string;
     likes: string;
     visibility: string;
-    /** The card that they were read from. */
+    /** The card that these fields were read from. */
     card?: { file: string; whole: Record<string, unknown>; taken: string[]; warnings: string[]; hasPicture: boolean };
   }
 
@@ -37,17 +37,17 @@
   const account = me.account?.id ?? '';
   const edited = untrack(() => character);
   const draftName = `character.${edited?.id ?? 'new'}`;
-  /** What was written when the sheet was last closed: closing it throws nothing away. */
-  const left = loadDraft<Words>(account, draftName);
-  let isResumed = $state(left !== null);
-  /** What the form began with; null until it is known. */
+  /** The draft that was saved when the sheet was last closed. */
+  const savedDraft = loadDraft<Words>(account, draftName);
+  let isResumed = $state(savedDraft !== null);
+  /** The form's initial values, or null until they have loaded. */
   let stored = $state.raw<Words | null>(edited ? null : BLANK);
-  let words = $state<Words>(left ?? { ...BLANK });
+  let words = $state<Words>(savedDraft ?? { ...BLANK });
   let cardFailure = $state<string | null>(null);
   let busy = $state(false);
   let failure = $state<string | null>(null);
   let isReading = $state(false);
-  /** Cards bring texts of any length. */
+  /** Text from a card bypasses the fields' `maxlength`, so lengths are checked here. */
   const tooLong = $derived.by(() => {
     const fields = [
       ['Name', words.name, NAME_CHARS_MAX],
@@ -60,7 +60,7 @@
     }
     return null;
   });
-  /** Their picture: that of the card, or a file of its own. */
+  /** The character's picture, from the card or from a separate file. */
   let picture = $state.raw<Blob | null>(null);
   const shown = $derived(picture === null ? null : URL.createObjectURL(picture));
   $effect(() => {
@@ -83,7 +83,7 @@
     try {
       const { name, system_prompt, greeting, likes, visibility } = await gallery().read(edited);
       stored = { name, persona: system_prompt ?? '', greeting: greeting ?? '', likes: likes.join(', '), visibility };
-      if (left === null) words = { ...stored };
+      if (savedDraft === null) words = { ...stored };
     } catch (error) {
       failure = describe(error);
     }

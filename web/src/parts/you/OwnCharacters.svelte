@@ -13,7 +13,7 @@
   const SEEN: Record<string, string> = { private: 'Only for you', unlisted: 'For anyone with the link', public: 'For everybody' };
 
   let opened = $state.raw<{ what: 'write' | 'delete'; character: GalleryCharacter } | null>(null);
-  /** Whose address was copied. */
+  /** The id of the character whose link was copied. */
   let copied = $state<string | null>(null);
 
   const own = $derived(gallery().all?.filter((one) => one.own));

@@ -11,7 +11,7 @@
     note?: string;
     /** The label of the button for continuing as a guest. Without it there is no such button. */
     asGuest?: string | undefined;
-    /** A guest is asked what to be called, because others will be there. */
+    /** Asks a guest for a name, because other people will be present. */
     asksName?: boolean;
     /** Called when the form is submitted. */
     onsend?: () => void;

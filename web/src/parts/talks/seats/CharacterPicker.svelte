@@ -31,7 +31,7 @@
   const free = $derived(all?.filter((one) => !seated.some((member) => isSame(member, one))) ?? []);
   const found = $derived(free.filter(({ name }) => name.toLocaleLowerCase().includes(typed.trim().toLocaleLowerCase())));
   const first = $derived(found.slice(0, SHOWN_MAX));
-  // Whoever is chosen stays in sight, whatever is searched for next.
+  // Chosen characters stay visible, whatever the next search is.
   const shown = $derived([...first, ...free.filter((one) => chosen.includes(one.key) && !first.includes(one))]);
   const others = $derived(found.filter((one) => !shown.includes(one)).length);
 

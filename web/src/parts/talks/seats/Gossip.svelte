@@ -6,11 +6,11 @@
   import Names from '../../Names.svelte';
 
   interface Props {
-    /** Its id. */
+    /** The room's id. */
     room: string;
-    /** The order of the room's latest line: something may have been passed on since. */
+    /** The order of the room's latest line. When it changes, there may be new gossip. */
     latest: number;
-    /** The id of the one line that is asked about. */
+    /** If set, only gossip about the line with this id is shown. */
     origin?: string;
   }
   let { room, latest, origin }: Props = $props();

@@ -5,9 +5,9 @@
   import { invitationLinks, rooms } from '../../../lib/talks/rooms';
 
   interface Props {
-    /** Its id. */
+    /** The room's id. */
     room: string;
-    /** The room has an invitation that works. */
+    /** The room has a valid invitation link. */
     isOut: boolean;
     onchange: (isOut: boolean) => void;
   }
@@ -19,7 +19,7 @@
   let outcome = $state<string | null>(null);
   let failure = $state<string | null>(null);
 
-  // Removing a person ends the invitation while its link is shown.
+  // Removing a person revokes the invitation, possibly while its link is still shown.
   $effect(() => {
     if (isOut || untrack(() => link) === undefined) return;
     link = undefined;

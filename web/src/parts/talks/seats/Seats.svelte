@@ -17,7 +17,7 @@
     members: readonly Member[];
     /** Passed only if the user may remove seats. */
     onremove: ((member: Member) => void) | undefined;
-    /** Opens what a character remembers; not passed for a guest. */
+    /** Opens what a character remembers. */
     onmemory: (member: Member) => void;
   }
   let { talk, label, members, onremove, onmemory }: Props = $props();

@@ -7,7 +7,10 @@
   let { talk }: { talk: RoomTalk } = $props();
 
   const chosen = $derived(talk.members.filter(({ seat }) => talk.whisper?.includes(seat)));
-  /** Whoever was chosen and has left stays in the list, so that nobody whispers to them unawares. */
+  /**
+   * A chosen member who has left stays in the list, so that the user can see that the whisper won't
+   * reach them.
+   */
   const listed = $derived(talk.members.filter((member) => member !== talk.you && (member.present || chosen.includes(member))));
 
   function toggle(seat: number): void {
@@ -83,7 +86,7 @@
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  /* Over an on-screen keyboard the words come first. */
+  /* Above an on-screen keyboard, leave the space to the text. */
   @media (height <= 20rem) {
     .tools,
     fieldset {
