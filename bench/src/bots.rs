@@ -12,8 +12,8 @@ use parlor_sandbox::{Samples, Scenario, ServerProcess};
 use std::time::{Duration, Instant};
 use toml::{Table, Value};
 
-/// The counter of messages.
-const SAID: &str = "parlor_world_messages_total";
+/// The metric that counts messages.
+const MESSAGES_METRIC: &str = "parlor_world_messages_total";
 /// Idle bots.
 const REGISTERED: u32 = 1_000_000;
 /// Bots that talk, in one process.
@@ -22,7 +22,7 @@ const ACTIVE: u32 = 100_000;
 const ON_RABBITMQ: u32 = 5_000;
 /// Size of a body: about that of a bot's line.
 const BODY_BYTES: usize = 400;
-/// Messages of the bare client.
+/// The number of messages that the bare client sends.
 const BARE: usize = 50_000;
 /// The wait between nearly all bots talking and the start of counting, so that the last to start can
 /// settle. Fewer than [`ACTIVE`] bots need less.
@@ -30,13 +30,13 @@ const SETTLED: Duration = Duration::from_secs(15);
 /// How long messages are counted.
 const COUNTED: Duration = Duration::from_secs(10);
 /// How often the server is polled.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// How long bots may take to join and find each other.
-const PATIENCE: Duration = Duration::from_secs(900);
+const TIMEOUT: Duration = Duration::from_secs(900);
 const MIB: f64 = 1_048_576.0;
 
-/// For a crowd in one process, as docs/bots.md advises: more messages at once, and memory in large
-/// pages.
+/// The tuning that docs/bots.md recommends for a crowd in one process: larger batches and large
+/// memory pages.
 const FOR_A_CROWD: [(&str, &str); 3] = [
     ("PARLOR_TUNING__PREFETCH", "4096"),
     ("PARLOR_TUNING__BATCH", "512"),
@@ -71,16 +71,21 @@ pub(crate) struct Running {
 /// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     registered(setting, report).await?;
-    let mut passing = Vec::new();
-    let mut kept = Vec::new();
+    let mut not_stored = Vec::new();
+    let mut stored = Vec::new();
     for _ in 0..setting.rounds {
-        passing.push(in_one_process(setting, "memory").await?);
-        kept.push(in_one_process(setting, "sqlite").await?);
+        not_stored.push(in_one_process(setting, "memory").await?);
+        stored.push(in_one_process(setting, "sqlite").await?);
     }
+
     let name = format!("{ACTIVE} bots talk in one process");
-    let figure = Figure::new(format!("{name}, not stored"), "messages/s", spread(passing));
+    let figure = Figure::new(
+        format!("{name}, not stored"),
+        "messages/s",
+        spread(not_stored),
+    );
     report.add(figure.target(Target::AtLeast(100_000.0)));
-    let figure = Figure::new(format!("{name}, stored"), "messages/s", spread(kept));
+    let figure = Figure::new(format!("{name}, stored"), "messages/s", spread(stored));
     report.add(figure.target(Target::AtLeast(20_000.0)));
     on_rabbitmq(setting, report).await
 }
@@ -94,11 +99,13 @@ async fn registered(setting: &Setting, report: &mut Report) -> anyhow::Result<()
         servers: vec!["--store".into(), "memory".into()],
         tuning: &[LARGE_PAGES],
     };
+
     let running = crowd.start(setting, "registered").await?;
     let peak = running.server.peak_rss_bytes()?;
     let came = running.came;
     // Kill the server: a clean shutdown with a million bots would be slow.
     drop(running);
+
     let name = format!("{REGISTERED} bots registered in one process");
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
     let figure = Figure::new(
@@ -154,6 +161,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
     let mut shared = Vec::new();
     let mut own = Vec::new();
     let mut ratios = Vec::new();
+
     for _ in 0..setting.rounds {
         let broker = RawBroker::open(&servers, &setting.name("bots"), BODY_BYTES).await?;
         let baseline = broker.messages_per_s(BARE).await?;
@@ -174,6 +182,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
             };
             let (per_s, running) = crowd.messages_per_s(setting, inbox).await?;
             measured.push(per_s);
+
             // When the bots leave, their queues are deleted.
             running.server.stop().await?;
             let world = &running.play.world;
@@ -186,6 +195,7 @@ async fn on_rabbitmq(setting: &Setting, report: &mut Report) -> anyhow::Result<(
         bare.push(baseline);
     }
     servers.end().await?;
+
     let name = format!("bare client: publish, confirm, consume, acknowledge ({BODY_BYTES} B)");
     report.add(Figure::new(name, "messages/s", spread(bare)));
     let name = format!("{ON_RABBITMQ} bots on RabbitMQ + PostgreSQL");
@@ -221,6 +231,7 @@ impl Crowd<'_> {
         let data = play.dir.path().join("data");
         args.extend(["--data-dir".into(), data.display().to_string()]);
         args.extend(self.servers.iter().cloned());
+
         let started = Instant::now();
         let dir = play.dir.path();
         let mut server = ServerProcess::start_with(&setting.program, &args, dir, self.tuning)?;
@@ -232,6 +243,7 @@ impl Crowd<'_> {
             came: Duration::ZERO,
             play,
         };
+
         let all = f64::from(self.bots);
         running
             .until("parlor_bots_came_total", |came| came >= all)
@@ -247,17 +259,19 @@ impl Crowd<'_> {
         part: &str,
     ) -> anyhow::Result<(f64, Running)> {
         let running = self.start(setting, part).await?;
-        // Nearly everybody is in a conversation, or as many as ever will be.
+        // Wait until nearly every bot is in a conversation. Each conversation has two.
         let most = f64::from(self.bots) * 0.45;
         running
             .until("parlor_conversations_opened_total", |opened| opened >= most)
             .await?;
+
         tokio::time::sleep(SETTLED.mul_f64((f64::from(self.bots) / f64::from(ACTIVE)).max(0.2)))
             .await;
-        let before = running.figure(SAID).await?;
+
+        let before = running.figure(MESSAGES_METRIC).await?;
         let began = Instant::now();
         tokio::time::sleep(COUNTED).await;
-        let said = running.figure(SAID).await? - before;
+        let said = running.figure(MESSAGES_METRIC).await? - before;
         let per_s = said / began.elapsed().as_secs_f64();
         ensure!(said > 0.0, "nobody said anything");
         Ok((per_s, running))
@@ -285,6 +299,7 @@ impl Crowd<'_> {
                 mechanics.remove("feed");
             }
         });
+
         let dir = tempfile::tempdir()?;
         Ok(Stageplay {
             world: chatter.world()?,
@@ -297,7 +312,7 @@ impl Crowd<'_> {
 impl Running {
     /// Waits until a server counter meets the condition.
     async fn until(&self, name: &str, wanted: impl Fn(f64) -> bool) -> anyhow::Result<()> {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let now = self.figure(name).await?;
             if wanted(now) {
@@ -305,13 +320,14 @@ impl Running {
             }
             ensure!(
                 Instant::now() < deadline,
-                "{name} is {now} after {PATIENCE:?}"
+                "{name} is {now} after {TIMEOUT:?}"
             );
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
-    /// The sum of a counter of the server, whatever its labels; 0 where it has not counted yet.
+    /// Returns the sum of a server counter over all its labels, or 0 if it has not been reported
+    /// yet.
     async fn figure(&self, name: &str) -> anyhow::Result<f64> {
         Ok(ServerMetrics::read(&self.address)
             .await?

@@ -1,4 +1,4 @@
-//! A command of the program, measured from its start to its end.
+//! Runs a `parlor` command and measures its duration and peak memory.
 
 use crate::setting::Setting;
 use anyhow::{Context, ensure};
@@ -7,7 +7,7 @@ use std::process::Stdio;
 use std::time::{Duration, Instant};
 use tokio::process::Command;
 
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A command that succeeded.
 pub(crate) struct EndedCommand {
@@ -17,7 +17,8 @@ pub(crate) struct EndedCommand {
     pub(crate) stderr: String,
 }
 
-/// The program with a fixed seed, in `dir`, and without the settings of the environment.
+/// Builds a `parlor` command that runs in `dir` with a fixed seed, and ignores `PARLOR_`
+/// environment variables.
 pub(crate) fn parlor(setting: &Setting, dir: &Path, args: &[&str]) -> Command {
     let mut command = Command::new(&setting.program);
     for (name, _) in std::env::vars_os() {
@@ -43,16 +44,18 @@ pub(crate) async fn to_its_end(mut command: Command) -> anyhow::Result<EndedComm
         .stderr(Stdio::piped())
         .spawn()?;
     let pid = child.id().context("it runs")?;
+
     let mut ended = std::pin::pin!(child.wait_with_output());
     let mut peak_mib = 0.0_f64;
     let output = loop {
         tokio::select! {
             output = &mut ended => break output?,
-            () = tokio::time::sleep(LOOK_EVERY) => {
+            () = tokio::time::sleep(POLL_INTERVAL) => {
                 peak_mib = peak_mib.max(resident_peak_mib(pid).unwrap_or(0.0));
             }
         }
     };
+
     let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
     ensure!(output.status.success(), "{}: {stderr}", output.status);
     Ok(EndedCommand {

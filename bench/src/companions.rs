@@ -32,10 +32,11 @@ const ROLES: [&str; 5] = ["gateway", "auth", "chat-ws", "mind", "dispatcher"];
 const ACCOUNTS: usize = 20;
 /// Sessions opened before memory is sampled, so that one-time allocations are not counted.
 const WARM_UP: usize = 200;
-/// Lines per second, the number of people, and the duration. Half the rate runs first, to show how much
-/// of the time is spent waiting for a processor.
+/// The full rate, in lines per second. Half the rate runs first, to show how much of the time is
+/// spent waiting for a processor.
 const RATE: usize = 500;
-/// Each rate, and the `nice` value of other programs that keep all processors busy meanwhile.
+/// Each rate to measure, with the `nice` value of the processes that keep all processors busy
+/// meanwhile, if any.
 const RATES: [(usize, Option<u8>); 4] = [
     (RATE / 2, None),
     (RATE, None),
@@ -44,7 +45,7 @@ const RATES: [(usize, Option<u8>); 4] = [
 ];
 const TALKERS: usize = 1_000;
 const TALK: Duration = Duration::from_secs(10);
-/// People who say the next line as soon as they are answered.
+/// The number of people who send their next line as soon as they are answered.
 const EAGER: usize = 256;
 /// Size of a bare body: about that of a line on the bus.
 const BODY_BYTES: usize = 450;
@@ -79,7 +80,7 @@ impl Times {
         self.p99.push(samples.quantile(0.99));
     }
 
-    fn tell(&self, report: &mut Report, name: &str, p99_max_ms: Option<f64>) {
+    fn add_to_report(&self, report: &mut Report, name: &str, p99_max_ms: Option<f64>) {
         report.add(Figure::new(format!("{name}, p50"), "ms", spread(&self.p50)));
         let p99 = Figure::new(format!("{name}, p99"), "ms", spread(&self.p99));
         report.add(match p99_max_ms {
@@ -107,19 +108,19 @@ impl Talk {
         self.stolen.push(said.processors.stolen);
     }
 
-    fn tell(&self, report: &mut Report, (rate, nice): (usize, Option<u8>)) {
+    fn add_to_report(&self, report: &mut Report, (rate, nice): (usize, Option<u8>)) {
         let beside = nice.map(beside).unwrap_or_default();
         let at = format!("{rate} lines/s, {TALKERS} people{beside}");
         // Targets apply at the full rate.
         let most = |ms: f64| (rate == RATE).then_some(ms);
-        self.echo.tell(
+        self.echo.add_to_report(
             report,
             &format!("echo at {at}"),
             most(15.0).filter(|_| nice.is_none()),
         );
         let name = format!("line to the character's answer at {at}");
         self.answer
-            .tell(report, &name, most(50.0).filter(|_| nice.is_none()));
+            .add_to_report(report, &name, most(50.0).filter(|_| nice.is_none()));
         for (what, shares) in [("idle", &self.idle), ("stolen", &self.stolen)] {
             let name = format!("processors {what} at {at}");
             report.add(Figure::new(name, "%", spread(shares)));
@@ -158,6 +159,7 @@ pub(crate) async fn measure(
     let sessions = usize::try_from(sessions)?;
     let cache = std::env::var("PARLOR_TEST_REDIS_URL")
         .context("PARLOR_TEST_REDIS_URL is not set: use bench/run")?;
+
     let mut rounds = Rounds::default();
     for round in 0..setting.rounds {
         // One database per round: the previous one holds ten thousand abandoned sessions.
@@ -202,12 +204,13 @@ pub(crate) async fn measure(
         house.down(&servers, &play).await?;
         servers.end().await?;
     }
-    rounds.tell(report, sessions);
+
+    rounds.add_to_report(report, sessions);
     Ok(())
 }
 
 impl Rounds {
-    fn tell(&self, report: &mut Report, sessions: usize) {
+    fn add_to_report(&self, report: &mut Report, sessions: usize) {
         let name = format!("{sessions} sessions open: memory of each");
         let mut add = |name: String, unit, values: &[f64], target: Option<Target>| {
             let figure = Figure::new(name, unit, spread(values));
@@ -221,20 +224,22 @@ impl Rounds {
         add(format!("chat-ws, {name}"), "kB", &self.open_kb, most);
         let name = format!("{name}, once all were answered");
         add(format!("chat-ws, {name}"), "kB", &self.answered_kb, most);
+
         let at = format!("{RATE} lines/s, {TALKERS} people");
         self.bare_echo
-            .tell(report, &format!("bare axum echo at {at}"), None);
+            .add_to_report(report, &format!("bare axum echo at {at}"), None);
         let name = format!("bare axum echo at {at}{}", beside(0));
-        self.bare_echo_busy.tell(report, &name, None);
+        self.bare_echo_busy.add_to_report(report, &name, None);
         self.bare_commit
-            .tell(report, "bare PostgreSQL commit, alone", None);
-        self.bare_commit_busy.tell(
+            .add_to_report(report, "bare PostgreSQL commit, alone", None);
+        self.bare_commit_busy.add_to_report(
             report,
             &format!("bare PostgreSQL commit{}", beside(0)),
             None,
         );
+
         for (talk, rate) in self.talks.iter().zip(RATES) {
-            talk.tell(report, rate);
+            talk.add_to_report(report, rate);
         }
         let name = "bare broker: publish, pass on, consume";
         report.add(Figure::new(name, "lines/s", spread(&self.bare_hops)));
@@ -256,6 +261,7 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
             }
         }
     });
+
     let dir = tempfile::tempdir()?;
     // All sessions share a few accounts here.
     let settings =
@@ -268,7 +274,8 @@ fn companions(setting: &Setting, part: &str) -> anyhow::Result<Stageplay> {
     })
 }
 
-/// Memory per connection in kB, and echo latency on a quiet machine and on a busy one.
+/// Measures the bare echo server: memory per connection in kB, and latency on a quiet machine and
+/// on a busy one.
 async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>, Vec<Duration>)> {
     let echo = echo::start().await?;
     let request =
@@ -278,6 +285,7 @@ async fn bare(sessions: usize) -> anyhow::Result<(f64, Vec<Duration>, Vec<Durati
     let before = rss_bytes(echo.pid()?)?;
     let mut open: Vec<_> = many(sessions, connect).await?;
     let kb = kb_each(before, rss_bytes(echo.pid()?)?, sessions);
+
     drop(warm);
     open.truncate(TALKERS);
     let (open, quiet) = at_a_rate(open, RATE, until_echoed).await?;
@@ -315,6 +323,7 @@ impl House {
         args.extend(["--store".into(), servers.postgres_url.clone()]);
         args.extend(["--cache".into(), cache.to_owned(), "--split".into()]);
         let mut server = ServerProcess::start(&setting.program, &args, play.dir.path())?;
+
         let mut ready = BTreeMap::new();
         let mut pids = BTreeMap::new();
         while !ROLES.iter().all(|role| ready.contains_key(*role)) {
@@ -326,6 +335,7 @@ impl House {
                 ready.insert(role.to_owned(), address);
             }
         }
+
         let gateway = ready.get("gateway").context("the gateway is ready")?;
         Ok(Self {
             server: server.drain(),
@@ -369,6 +379,7 @@ impl House {
     async fn steady(&self) -> anyhow::Result<Vec<LineTimes>> {
         let open: Vec<_> = many(TALKERS, |n| self.sit_down(n)).await?;
         let mut open = all_answered(open).await?;
+
         let mut said = Vec::with_capacity(RATES.len());
         for (rate, nice) in RATES {
             let _others = nice.map(other_work).transpose()?;
@@ -392,7 +403,8 @@ impl House {
         Ok(said)
     }
 
-    /// Lines answered in a second when everybody says the next one as soon as they are answered.
+    /// Measures lines answered per second when everybody sends the next line as soon as they are
+    /// answered.
     async fn eager(&self) -> anyhow::Result<f64> {
         let open: Vec<_> = many(EAGER, |n| self.sit_down(n)).await?;
         let started = Instant::now();
@@ -408,6 +420,7 @@ impl House {
                 anyhow::Ok(answered)
             });
         }
+
         let mut answered = 0.0;
         while let Some(person) = people.join_next().await {
             answered += person??;
@@ -416,7 +429,7 @@ impl House {
     }
 }
 
-/// Each of them says a line and hears the answer.
+/// Sends a line on every socket and waits for each answer.
 async fn all_answered(open: Vec<Socket>) -> anyhow::Result<Vec<Socket>> {
     stream::iter(open)
         .map(|mut socket| async move {
@@ -457,6 +470,7 @@ async fn at_a_rate<T: Send + 'static>(
             anyhow::Ok((socket, times))
         });
     }
+
     let mut times = Vec::new();
     let mut done = Vec::new();
     while let Some(person) = talking.join_next().await {

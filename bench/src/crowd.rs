@@ -10,12 +10,12 @@ use std::time::Duration;
 
 /// Pause between lines.
 const PACE: Duration = Duration::from_secs(10);
-/// Lines of a conversation of the Friends.
+/// The number of lines in a Friends conversation.
 const LINES: u64 = 10;
 /// How often to check whether the run has finished.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
-/// How long it may take.
-const PATIENCE: Duration = Duration::from_secs(600);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// How long the run may take.
+const TIMEOUT: Duration = Duration::from_secs(600);
 const MIB: f64 = 1_048_576.0;
 
 /// Runs the benchmark.
@@ -29,9 +29,10 @@ pub(crate) async fn measure(
     let pace = format!("{}s", PACE.as_secs());
     let (server, started) = house.start(setting, &play, &pace).await?;
     let store = house.store(setting).await?;
-    load::until_closed(&*store, &play.world.name, LOOK_EVERY, PATIENCE).await?;
+    load::until_closed(&*store, &play.world.name, POLL_INTERVAL, TIMEOUT).await?;
     let took = started.elapsed();
     let peak = server.peak_rss_bytes()?;
+
     let counts = load::count(&*store, &play.world.name).await?;
     load::check(&counts)?;
     ensure!(
@@ -40,6 +41,7 @@ pub(crate) async fn measure(
     );
     server.stop().await?;
     store.close().await;
+
     let one = |value: f64| std::iter::once(value).collect::<Samples>().spread();
     let name = format!("{conversations} conversations at once, {PACE:?} between lines");
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]

@@ -8,9 +8,9 @@ use anyhow::Context;
 use parlor_sandbox::Scenario;
 use toml::Value;
 
-/// Characters of the world.
+/// The number of characters in the world.
 pub(crate) const CHARACTERS: u32 = 10_000;
-/// What each of them does in a day.
+/// How often each character talks, posts and reads in a day.
 const TALKS: f64 = 24.0;
 const POSTS: f64 = 2.0;
 const READS: f64 = 6.0;
@@ -26,6 +26,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         peaks.push(day.peak_mib);
         lines.push(lines_of(&day.stderr).with_context(|| format!("no totals in {}", day.stderr))?);
     }
+
     let name = format!("a simulated day of {CHARACTERS} characters");
     let figure = Figure::new(name.clone(), "s", spread(&seconds));
     report.add(figure.target(Target::AtMost(60.0)));
@@ -49,13 +50,14 @@ pub(crate) async fn run(setting: &Setting, characters: u32) -> anyhow::Result<En
             set(mechanics, "feed", "reads_per_hour", READS / 24.0);
         }
     });
+
     let dir = tempfile::tempdir()?;
     let file = chatter.write(dir.path())?.display().to_string();
     let args = ["play", &file, "--hours", "24", "--quiet"];
     to_its_end(command::parlor(setting, dir.path(), &args)).await
 }
 
-/// Parsed from ".., 2000 lines, ..".
+/// Parses the number of lines from totals such as ".., 2000 lines, ..".
 fn lines_of(totals: &str) -> Option<f64> {
     let (before, _) = totals.rsplit_once(" lines")?;
     before.rsplit(' ').next()?.parse().ok()

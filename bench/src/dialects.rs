@@ -7,7 +7,7 @@ use parlor_sandbox::Samples;
 
 /// Lines per second that a dialect must reach.
 const TARGET: f64 = 200_000.0;
-/// It has no target: what it costs depends on the export.
+/// This dialect has no target, because its speed depends on the imported chat.
 const REPLAY: &str = "replay";
 
 /// Measures each dialect once per round.

@@ -1,8 +1,8 @@
 //! Messages per second of the embedded default, against bare SQLite.
 //!
-//! The openings are in the data directory before the server starts, due at once; its relay finds
-//! them. The clock starts when the server prints its address and stops when no conversation is
-//! active any more.
+//! Before the server starts, the conversations' opening events are written to its data directory,
+//! already due, and its relay picks them up. Timing starts when the server prints its address and
+//! stops when no conversation is active any more.
 
 use crate::raw::sqlite;
 use crate::report::{Figure, Report, Target};
@@ -20,14 +20,14 @@ use std::time::{Duration, Instant};
 
 /// Conversations of one run.
 const CONVERSATIONS: usize = 5_000;
-/// Lines of a conversation of the Friends.
+/// The number of lines in a Friends conversation.
 const LINES: usize = 10;
 /// Size of a bare row's text: about that of a line with its names.
 const BODY_BYTES: usize = 160;
 /// How often to check whether the run has finished.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// How long a run may take.
-const PATIENCE: Duration = Duration::from_secs(300);
+const TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Runs the benchmark.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
@@ -45,9 +45,11 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         exact.0.push(per_s);
         exact.1.push(per_s / baseline);
         bare.push(baseline);
+
         let play = setting.friends(&format!("g{round}"), false)?;
         chatty.push(run(setting, &play, CONVERSATIONS).await?.0);
     }
+
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = "bare SQLite: batched inserts, one index beside the primary key";
     report.add(Figure::new(name, "rows/s", spread(bare)));
@@ -73,7 +75,7 @@ fn bare_inserts() -> anyhow::Result<f64> {
     )
 }
 
-/// Messages per second of this many conversations, and what is stored.
+/// Runs this many conversations. Returns the messages per second and the counts of what was stored.
 pub(crate) async fn run(
     setting: &Setting,
     play: &Stageplay,
@@ -82,13 +84,15 @@ pub(crate) async fn run(
     let house = Embedded::prepare(setting, play, conversations, Duration::ZERO).await?;
     let (server, started) = house.start(setting, play, "0").await?;
     let store = house.store(setting).await?;
-    load::until_closed(&*store, &play.world.name, LOOK_EVERY, PATIENCE).await?;
+    load::until_closed(&*store, &play.world.name, POLL_INTERVAL, TIMEOUT).await?;
     let took = started.elapsed();
-    load::until_sent(&*store, &play.world.name, PATIENCE).await?;
+
+    load::until_sent(&*store, &play.world.name, TIMEOUT).await?;
     let counts = load::count(&*store, &play.world.name).await?;
     load::check(&counts)?;
     server.stop().await?;
     store.close().await;
+
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
     let messages = counts.messages() as f64;
     Ok((messages / took.as_secs_f64(), counts))
@@ -100,7 +104,7 @@ pub(crate) struct Embedded {
 }
 
 impl Embedded {
-    /// Writes the openings.
+    /// Writes the conversations' opening events to a new data directory.
     pub(crate) async fn prepare(
         setting: &Setting,
         play: &Stageplay,
@@ -137,6 +141,7 @@ impl Embedded {
         {
             pace.clone_into(value);
         }
+
         let mut server = ServerProcess::start(&setting.program, &args, play.dir.path())?;
         server.line(|line| address_in(line).is_some()).await?;
         Ok((server.drain(), Instant::now()))

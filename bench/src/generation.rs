@@ -1,5 +1,5 @@
-//! Runs in which everybody's companions talk: against the fastest bare bulk write of the same rows
-//! into the same tables, and how reads fare meanwhile.
+//! Measures runs in which everybody's companions talk. The baseline is the fastest bare bulk write
+//! of the same rows into the same tables. It also measures the latency of reads during a run.
 
 use crate::command::{self, to_its_end};
 use crate::report::{Figure, Report, Target};
@@ -56,7 +56,7 @@ pub(crate) struct Run {
     summary: Value,
 }
 
-/// A run for this many people into PostgreSQL and into SQLite.
+/// Measures a run for this many people, on PostgreSQL and on SQLite.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -75,6 +75,7 @@ pub(crate) async fn measure(
         seed(setting, &servers.postgres_url, dir.path(), people).await?;
         let run = generate(setting, &servers.postgres_url, dir.path()).await?;
         ensure!(run.summary["conversations"] == people, "{}", run.summary);
+
         let (took, written) = write_bare(setting, &servers, round, people).await?;
         rows = written;
         bare.push(took.as_secs_f64());
@@ -83,12 +84,14 @@ pub(crate) async fn measure(
         peaks.push(run.peak_mib);
         reads.push(reads_meanwhile(setting, &servers, dir.path()).await?);
         servers.end().await?;
+
         let path = format!("sqlite:{}", dir.path().join("town.db").display());
         seed(setting, &path, dir.path(), people).await?;
         let run = generate(setting, &path, dir.path()).await?;
         ensure!(run.summary["conversations"] == people, "{}", run.summary);
         sqlite.push(run.took.as_secs_f64());
     }
+
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = format!("a run for {people} people");
     let baseline = format!("bare COPY of its {rows} rows, {WRITERS} connections");
@@ -136,7 +139,7 @@ pub(crate) async fn into_postgres(setting: &Setting, people: u32) -> anyhow::Res
     Ok(run)
 }
 
-/// Reads of conversations where very many messages are stored.
+/// Measures reads of conversations once at least `messages` messages are stored.
 pub(crate) async fn measure_reads(
     setting: &Setting,
     report: &mut Report,
@@ -147,17 +150,20 @@ pub(crate) async fn measure_reads(
     let dir = tempfile::tempdir()?;
     seed(setting, &servers.postgres_url, dir.path(), people).await?;
     let house = House::open(setting, &servers, dir.path()).await?;
+
     let mut stored = 0;
     while stored < messages {
         let run = generate(setting, &servers.postgres_url, dir.path()).await?;
         stored += run.summary["messages"].as_u64().unwrap_or(0);
     }
     analyze(&servers).await?;
+
     let paths = ["/api/chatroom/conversations"];
     let end = tokio::time::sleep(STORED_READS_FOR);
     let times = house.read(STORED_READS_PER_S, &paths, end).await?;
     house.server.stop().await?;
     servers.end().await?;
+
     let name = format!(
         "GET {} at {stored} messages, {STORED_READS_PER_S} a second",
         paths[0]
@@ -206,7 +212,7 @@ async fn seed(setting: &Setting, store: &str, dir: &Path, people: u32) -> anyhow
     Ok(())
 }
 
-/// `parlor generate`, from its start to its end.
+/// Runs `parlor generate` and measures it.
 async fn generate(setting: &Setting, store: &str, dir: &Path) -> anyhow::Result<Run> {
     let args = ["generate", "chatlings", "--json"];
     let ended = to_its_end(parlor(setting, store, dir, &args)).await?;
@@ -230,10 +236,12 @@ async fn write_bare(
     let columns = copy_out(from, dir.path()).await?;
     let servers = setting.servers(&format!("bare{round}")).await?;
     seed(setting, &servers.postgres_url, dir.path(), people).await?;
+
     let mut connections = Vec::new();
     for _ in 0..WRITERS {
         connections.push(PgConnection::connect(&servers.postgres_url).await?);
     }
+
     let started = Instant::now();
     let parts = connections
         .into_iter()
@@ -249,7 +257,7 @@ fn part(dir: &Path, table: &str, quarter: usize) -> std::path::PathBuf {
     dir.join(format!("{table}.{quarter}"))
 }
 
-/// The columns of each table, in its order.
+/// Copies each table's rows to files, one per writer. Returns the column list of each table.
 async fn copy_out(from: &Servers, dir: &Path) -> anyhow::Result<Vec<String>> {
     let pool = PgPool::connect(&from.postgres_url).await?;
     let mut all = Vec::new();
@@ -262,6 +270,7 @@ async fn copy_out(from: &Servers, dir: &Path) -> anyhow::Result<Vec<String>> {
         .bind(table)
         .fetch_one(&pool)
         .await?;
+
         for quarter in 0..WRITERS as usize {
             // The first two bits of an id are effectively random.
             let first_bits = format!("get_byte(uuid_send({key}), 0) >> 6 = {quarter}");
@@ -315,7 +324,7 @@ async fn analyze(servers: &Servers) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// p99 of reads of the API while a run goes on in another process.
+/// Returns the p99 latency of API reads while another process generates a run.
 async fn reads_meanwhile(setting: &Setting, servers: &Servers, dir: &Path) -> anyhow::Result<f64> {
     let house = House::open(setting, servers, dir).await?;
     let run = generate(setting, &servers.postgres_url, dir);
@@ -359,6 +368,7 @@ impl House {
         let address = address_in(&line).context("an address")?;
         let url = format!("http://{address}");
         let client = Client::builder().build()?;
+
         let mut tokens = Vec::with_capacity(READERS);
         for number in 0..READERS {
             let name = format!("reader{number}");
@@ -409,6 +419,7 @@ impl House {
                 Some(took) = asked.next() => times.push(took?),
             }
         }
+
         while let Some(took) = asked.next().await {
             times.push(took?);
         }
@@ -428,11 +439,11 @@ impl House {
 /// Creates an account, signs in and returns the token.
 async fn signed_in(client: &Client, url: &str, name: &str) -> anyhow::Result<String> {
     let password = "two wet umbrellas";
-    let wish = json!({ "username": name, "name": name, "password": password });
+    let registration = json!({ "username": name, "name": name, "password": password });
     // If the account already exists, just sign in.
     client
         .post(format!("{url}/register"))
-        .json(&wish)
+        .json(&registration)
         .send()
         .await?;
     let answer = client

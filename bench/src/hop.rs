@@ -1,9 +1,9 @@
-//! A lone message's hop: heard, answered, stored, published, heard by the next.
+//! Measures one hop of a single message: it is received, answered, stored and published, and the
+//! next character receives the answer.
 //!
-//! A plain client binds a queue of its own to the world's exchange and so hears every envelope when
-//! its recipient does. The time between two envelopes of one conversation is one hop: the first
-//! reaches the character at its beginning, the second reaches the next one at its end. The measured
-//! server is a real process.
+//! A plain client binds its own queue to the world's exchange, so it receives every envelope at the
+//! same time as its recipient. One hop is the time between two consecutive envelopes of a
+//! conversation. The measured server runs in a separate process.
 
 use crate::raw::amqp::RawBroker;
 use crate::raw::postgres::RawPostgres;
@@ -22,11 +22,12 @@ use std::time::{Duration, Instant};
 use tokio::task::JoinSet;
 use uuid::Uuid;
 
-/// Bare round trips and commits after each conversation at idle: by alternating, both see the same machine noise.
+/// The number of bare round trips and commits after each idle conversation. Alternating exposes
+/// both to the same machine noise.
 const BARE: usize = 10;
 /// Size of a bare body: about that of a line.
 const BODY_BYTES: usize = 450;
-/// Envelopes of a conversation of ten: the opening, and every line but the last.
+/// The envelopes in a conversation of ten lines: the opening, and one for every line but the last.
 const ENVELOPES: usize = 10;
 /// Warm-up conversations.
 const WARM_UP: usize = 20;
@@ -37,7 +38,7 @@ const START_EVERY: Duration = Duration::from_millis(50);
 /// Conversations of one round at load: 10 s.
 const LOADED: usize = 200;
 /// How long a conversation may take.
-const PATIENCE: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Percentiles of each round, in milliseconds.
 #[derive(Default)]
@@ -53,7 +54,7 @@ impl Rounds {
         self.p99.push(samples.quantile(0.99));
     }
 
-    fn tell(&self, report: &mut Report, name: &str, p99_max_ms: Option<f64>) {
+    fn add_to_report(&self, report: &mut Report, name: &str, p99_max_ms: Option<f64>) {
         let spread = |values: &[f64]| values.iter().copied().collect::<Samples>().spread();
         report.add(Figure::new(format!("{name}, p50"), "ms", spread(&self.p50)));
         let p99 = Figure::new(format!("{name}, p99"), "ms", spread(&self.p99));
@@ -72,6 +73,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         postgres: RawPostgres::open(&servers.postgres_url).await?,
     };
     let durability = bare.postgres.durability().await?;
+
     let mut trips = Rounds::default();
     let mut commits = Rounds::default();
     let houses = [House::OneProcess, House::Split];
@@ -89,17 +91,19 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             ratios.push(last(&idle.p99) / (3.0 * last(&trips.p99) + last(&commits.p99)));
         }
     }
+
     bare.broker.close().await?;
     servers.end().await?;
-    trips.tell(report, "bare broker round trip", None);
-    commits.tell(
+
+    trips.add_to_report(report, "bare broker round trip", None);
+    commits.add_to_report(
         report,
         &format!("bare PostgreSQL commit ({durability})"),
         None,
     );
     for (house, (idle, loaded, ratios)) in houses.into_iter().zip(&hops) {
         let name = house.name();
-        idle.tell(report, &format!("hop at idle, {name}"), None);
+        idle.add_to_report(report, &format!("hop at idle, {name}"), None);
         let ratio = ratios.iter().copied().collect::<Samples>().spread();
         let figure = Figure::new(
             format!("hop p99 at idle ÷ (3 round trips + 1 commit), {name}"),
@@ -107,7 +111,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             ratio,
         );
         report.add(figure.target(Target::AtMost(1.0)));
-        loaded.tell(
+        loaded.add_to_report(
             report,
             &format!("hop at 200 messages/s, {name}"),
             Some(50.0),
@@ -157,10 +161,12 @@ async fn run(
         world: play.world.name.clone(),
         salt: setting.salt,
     };
+
     for n in 0..WARM_UP {
         starter.start(n).await?;
         tap.hear(1).await?;
     }
+
     let mut times = Times::default();
     for n in WARM_UP..WARM_UP + IDLE {
         starter.start(n).await?;
@@ -169,14 +175,16 @@ async fn run(
         let commits = bare.postgres.commits(BARE, BODY_BYTES).await?;
         times.commits.extend(commits);
     }
+
     times.loaded = at_a_rate(&starter, &mut tap, WARM_UP + IDLE, LOADED).await?;
     load::until_closed(
         &*servers.store,
         &play.world.name,
         Duration::from_millis(20),
-        PATIENCE,
+        TIMEOUT,
     )
     .await?;
+
     tap.close().await?;
     node.stop().await?;
     bus.close().await;
@@ -244,6 +252,7 @@ impl Tap {
         channel
             .queue_declare(queue.clone(), options, FieldTable::default())
             .await?;
+
         for binding in &topology.inboxes {
             let exchange = short(&topology.exchange)?;
             let key = short(&binding.key)?;
@@ -252,6 +261,7 @@ impl Tap {
                 .queue_bind(queue.clone(), exchange, key, options, FieldTable::default())
                 .await?;
         }
+
         let options = BasicConsumeOptions {
             no_ack: true,
             ..BasicConsumeOptions::default()
@@ -267,7 +277,7 @@ impl Tap {
 
     /// Follows `conversations` conversations to their end and returns all hops.
     async fn hear(&mut self, conversations: usize) -> anyhow::Result<Vec<Duration>> {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
+        let deadline = tokio::time::Instant::now() + TIMEOUT;
         let mut heard: HashMap<String, (Instant, usize)> = HashMap::with_capacity(conversations);
         let mut hops = Vec::with_capacity(conversations * ENVELOPES);
         let mut ended = 0;
@@ -278,12 +288,14 @@ impl Tap {
                     format!("a conversation stands still: {ended} of {conversations} ended")
                 })?
                 .context("the broker ended the consumer")??;
+
             let now = Instant::now();
             let headers = delivery.properties.headers().as_ref();
             let subject = headers.and_then(|h| h.inner().get("cloudEvents:subject"));
             let Some(AMQPValue::LongString(subject)) = subject else {
                 continue;
             };
+
             let entry = heard.entry(subject.to_string()).or_insert((now, 0));
             if entry.1 > 0 {
                 hops.push(now - entry.0);

@@ -1,10 +1,11 @@
 //! Journeys on Kafka and PostgreSQL: how much longer than the pace a move takes, and moves per second.
 //!
-//! The measured world is Hogwarts with `parlor up --split`: every place is a process of its own. Both
-//! figures come from what the places themselves wrote: when a group left, and when the next place
-//! received them, including the time to read the place and to wait for the previous batch. The pace
-//! keeps the moves at about 500 a second; a move is published when its pace is over, which is after its
-//! commit. Where a commit takes longer than the pace, it counts.
+//! The measured world is Hogwarts with `parlor up --split`, so every place has its own process.
+//! Both figures come from the times that the places stored: when a group left, and when the next
+//! place received it. That includes the time to load the place and to wait for the previous batch.
+//! The pace keeps the rate at about 500 moves a second. A move is published when its pace has
+//! elapsed, but never before its commit, so a commit that takes longer than the pace adds to the
+//! figure.
 
 use crate::raw::kafka::{BATCH_MAX, RawKafka};
 use crate::report::{Figure, Report, Target};
@@ -27,22 +28,22 @@ const SCHOOL: Crowd = Crowd {
     copies: 1,
     groups: 21,
 };
-/// A thousand people: what a place does at once.
+/// About a thousand characters, so that each place handles many moves at once.
 const CROWD: Crowd = Crowd {
     copies: 24,
     groups: 336,
 };
 /// At this travel time they make about 500 moves per second.
 const PACE_MS: u32 = 39;
-/// Records of the bare round trips, and how many a second.
+/// The number of records for the bare round trips, and their rate per second.
 const TRIPS: usize = 5_000;
 const TRIPS_PER_S: u32 = 500;
 /// The assumed size of a move, until the first run has measured it.
 const BODY_BYTES: usize = 700;
 /// How long a run may take.
-const PATIENCE: Duration = Duration::from_secs(180);
+const TIMEOUT: Duration = Duration::from_secs(180);
 /// How often to check whether the run has finished. Rarely, since each check counts all moves.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Who travels in the measured world.
 #[derive(Clone, Copy)]
@@ -92,11 +93,13 @@ pub(crate) async fn measure(
     let servers = setting.servers("journeys").await?;
     let mut rounds = Rounds::default();
     let mut body_bytes = BODY_BYTES;
+
     for round in 0..setting.rounds {
         let mut hops = None;
         let raw = RawKafka::open(brokers, &setting.name(&format!("j{round}"))).await?;
         let trips = raw.latencies(TRIPS, TRIPS_PER_S, body_bytes).await?;
         raw.close().await?;
+
         for (crowd, loops) in [SCHOOL, CROWD].into_iter().zip(&mut rounds.loops) {
             let tokens = usize::try_from(crowd.groups)?;
             for (batch_max, rates) in [(1, &mut loops.single), (BATCH_MAX, &mut loops.bare)] {
@@ -105,6 +108,7 @@ pub(crate) async fn measure(
                 let n = usize::try_from(moves)?;
                 rates.push(raw.loop_per_s(n, (tokens, batch_max), body_bytes).await?);
             }
+
             let part = format!("journeys{round}-{tokens}");
             let play = hogwarts(setting, &part, crowd, moves)?;
             let house = House::up(setting, &servers, &play, brokers).await?;
@@ -124,9 +128,10 @@ pub(crate) async fn measure(
             rounds.add(trips, &steady);
         }
     }
+
     servers.end().await?;
     kafka.end().await?;
-    rounds.tell(report, body_bytes);
+    rounds.add_to_report(report, body_bytes);
     Ok(())
 }
 
@@ -144,7 +149,7 @@ impl Rounds {
         self.rates.push(steady.per_s);
     }
 
-    fn tell(self, report: &mut Report, body_bytes: usize) {
+    fn add_to_report(self, report: &mut Report, body_bytes: usize) {
         let spread = |values: &[f64]| values.iter().copied().collect::<Samples>().spread();
         let mut add = |name: &str, unit, values: &[f64], target: Option<Target>| {
             let figure = Figure::new(name, unit, spread(values));
@@ -153,6 +158,7 @@ impl Rounds {
                 None => figure,
             });
         };
+
         let record =
             format!("bare Kafka at {TRIPS_PER_S} records/s ({body_bytes} B): sent to heard");
         let hop = "journeys, eight processes on Kafka: due to received";
@@ -169,6 +175,7 @@ impl Rounds {
             );
         }
         add("journeys at that pace", "moves/s", &self.rates, None);
+
         for (crowd, loops) in [SCHOOL, CROWD].into_iter().zip(&self.loops) {
             let groups = crowd.groups;
             let bare =
@@ -202,6 +209,7 @@ fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::
         if let Some(routing) = file.get_mut("routing").and_then(Toml::as_table_mut) {
             routing.insert("queue".into(), format!("{name}-{{place}}-messages").into());
         }
+
         let travel = file.get_mut("mechanics").and_then(|m| m.get_mut("travel"));
         if let Some(travel) = travel.and_then(Toml::as_table_mut) {
             travel.remove("mind");
@@ -209,6 +217,7 @@ fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::
             travel.insert("group_max".into(), 2.into());
             travel.insert("max_moves".into(), i64::from(moves).into());
         }
+
         let places = file.get_mut("places").and_then(Toml::as_array_mut);
         for place in places.into_iter().flatten().filter_map(Toml::as_table_mut) {
             let place: &mut Table = place;
@@ -217,6 +226,7 @@ fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::
                 *capacity = capacity.saturating_mul(i64::try_from(crowd.copies).unwrap_or(1));
             }
         }
+
         let cast = file.get_mut("characters").and_then(Toml::as_array_mut);
         if let Some(cast) = cast {
             let copies = (1..crowd.copies).flat_map(|n| cast.iter().map(move |who| double(who, n)));
@@ -224,6 +234,7 @@ fn hogwarts(setting: &Setting, part: &str, crowd: Crowd, moves: u32) -> anyhow::
             cast.extend(copies);
         }
     });
+
     let dir = tempfile::tempdir()?;
     Ok(Stageplay {
         world: scenario.world()?,
@@ -268,6 +279,7 @@ impl House {
         args.extend(["--store".into(), servers.postgres_url.clone()]);
         args.push("--split".into());
         let mut server = ServerProcess::start(&setting.program, &args, play.dir.path())?;
+
         let mut gateway = None;
         for _ in 0..ROLES {
             let (line, _) = server
@@ -290,18 +302,20 @@ impl House {
         self.server.stop().await
     }
 
-    /// A fresh run at this pace, to its end.
+    /// Starts a new run at this pace and waits for it to finish.
     async fn run(&self, pace: Duration, moves: u32) -> anyhow::Result<Run> {
         let world = format!("http://{}/api/worlds/{}", self.gateway, self.world);
         let body = json!({"pace": format!("{}ms", pace.as_millis())});
         let paced = self.client.patch(&world).json(&body).send().await?;
         paced.error_for_status()?;
+
         let begun = self.client.post(format!("{world}/runs")).send().await?;
         let begun: Value = begun.error_for_status()?.json().await?;
         let id = begun["run"].as_str();
         let id: Uuid = id.context("the run has no id")?.parse()?;
+
         let mut database = PgConnection::connect(&self.postgres_url).await?;
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         loop {
             let sql = "SELECT count(*) FROM moves \
                        WHERE run = $1 AND made_by <> 'start' AND state = 'arrived'";
@@ -314,15 +328,15 @@ impl House {
             }
             ensure!(
                 Instant::now() < deadline,
-                "{arrived} of {moves} moves in {PATIENCE:?}"
+                "{arrived} of {moves} moves in {TIMEOUT:?}"
             );
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         read(&mut database, id, pace).await
     }
 }
 
-/// What the places wrote.
+/// Reads a run's timings from the moves that the places stored.
 async fn read(database: &mut PgConnection, run: Uuid, pace: Duration) -> anyhow::Result<Run> {
     let sql = "SELECT extract(epoch FROM arrived_at - sent_at)::float8, length(data)::bigint, \
                extract(epoch FROM max(arrived_at) OVER () - min(sent_at) OVER ())::float8 \

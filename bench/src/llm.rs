@@ -1,9 +1,10 @@
 //! What Parlor adds to the time of a language model, and the memory of very many calls at once.
 //!
-//! The model is a stub in a process of its own that reports in its reply how long it took. With a
-//! pause of zero between lines, the time from one stored line of a conversation to the next covers
-//! everything: the commit of the first, the way to the next character, scene, prompt, call and
-//! cleaning. What is left when the stub's own time is subtracted is Parlor's (and the network's).
+//! The model is a stub in its own process, which reports in its reply how long it took. With no
+//! pause between lines, the time from one stored line of a conversation to the next covers
+//! everything: committing the first line, delivering it to the next character, loading the scene,
+//! building the prompt, calling the model and cleaning its reply. Subtracting the stub's own time
+//! leaves the overhead of Parlor and the network.
 
 use crate::embedded::Embedded;
 use crate::report::{Figure, Report, Target};
@@ -22,22 +23,22 @@ use toml::Table;
 
 /// Concurrent calls. At the stub's mean of half a second, that is 200 lines per second.
 const AT_ONCE: usize = 100;
-const LEAST: Duration = Duration::from_millis(250);
-const MOST: Duration = Duration::from_millis(750);
+const STUB_DELAY_MIN: Duration = Duration::from_millis(250);
+const STUB_DELAY_MAX: Duration = Duration::from_millis(750);
 /// Lines per conversation, and how many early ones are ignored because all conversations start at once.
 const LINES: u32 = 40;
 const WARM_UP: usize = 10;
-/// The crowd.
+/// The number of concurrent calls in the memory measurement.
 const CROWD: usize = 1_000;
 const CROWD_TAKES: Duration = Duration::from_secs(10);
 const CROWD_LINES: u32 = 3;
-const LOOK_EVERY: Duration = Duration::from_millis(100);
-const PATIENCE: Duration = Duration::from_secs(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+const TIMEOUT: Duration = Duration::from_secs(300);
 const MIB: f64 = 1_048_576.0;
 
-/// Measures both.
+/// Measures the overhead per line, and then the memory of many concurrent calls.
 pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
-    let stub = Stub::start(LEAST, MOST).await?;
+    let stub = Stub::start(STUB_DELAY_MIN, STUB_DELAY_MAX).await?;
     let mut bare = (Vec::new(), Vec::new());
     let mut ours = (Vec::new(), Vec::new());
     let mut rates = Vec::new();
@@ -50,6 +51,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         ours.1.push(samples.quantile(0.99));
         rates.push(per_s);
     }
+
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = "bare HTTP client at the stub: what it adds";
     report.add(Figure::new(format!("{name}, p50"), "ms", spread(bare.0)));
@@ -67,7 +69,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     crowd(setting, report).await
 }
 
-/// As many calls at once as Parlor makes, by a client that does nothing else.
+/// The baseline: a bare client that makes as many concurrent calls as Parlor does.
 async fn bare_loop(stub: &Stub) -> anyhow::Result<Samples> {
     let client = reqwest::Client::builder().no_proxy().build()?;
     let callers = (0..AT_ONCE).map(|_| {
@@ -113,16 +115,18 @@ async fn talk(setting: &Setting, stub: &Stub, round: u32) -> anyhow::Result<(Sam
     let house = Embedded::prepare(setting, &play, AT_ONCE, Duration::ZERO).await?;
     let (server, started) = house.start(setting, &play, "0").await?;
     let store = house.store(setting).await?;
-    load::until_closed(&*store, &play.world.name, LOOK_EVERY, PATIENCE).await?;
+    load::until_closed(&*store, &play.world.name, POLL_INTERVAL, TIMEOUT).await?;
     let took = started.elapsed();
     let lines = lines(&*store, &play).await?;
     server.stop().await?;
     store.close().await;
+
     let count: usize = lines.values().map(Vec::len).sum();
     ensure!(
         count == AT_ONCE * LINES as usize,
         "{count} lines are stored"
     );
+
     let mut added = Vec::with_capacity(count);
     for talk in lines.values() {
         for pair in talk.windows(2).skip(WARM_UP) {
@@ -147,17 +151,19 @@ async fn crowd(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let house = Embedded::prepare(setting, &play, CROWD, Duration::ZERO).await?;
     let (server, _) = house.start(setting, &play, "0").await?;
     let store = house.store(setting).await?;
-    load::until_closed(&*store, &play.world.name, LOOK_EVERY, PATIENCE).await?;
+    load::until_closed(&*store, &play.world.name, POLL_INTERVAL, TIMEOUT).await?;
     let peak = server.peak_rss_bytes()?;
     let at_once = stub.running_max().await?;
     let lines = lines(&*store, &play).await?;
     server.stop().await?;
     store.close().await;
+
     let said: usize = lines.values().map(Vec::len).sum();
     ensure!(
         said == CROWD * CROWD_LINES as usize,
         "{said} lines are stored"
     );
+
     let one = |value: f64| std::iter::once(value).collect::<Samples>().spread();
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
     let peak_mib = peak as f64 / MIB;
@@ -170,7 +176,7 @@ async fn crowd(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The Friends through the stub, `lines` lines a conversation.
+/// The Friends world with the stub as its model, and `lines` lines per conversation.
 fn through(setting: &Setting, stub: &Stub, part: &str, lines: u32) -> anyhow::Result<Stageplay> {
     let limit = |file: &mut Table| {
         let mut limit = Table::new();
@@ -188,6 +194,7 @@ fn through(setting: &Setting, stub: &Stub, part: &str, lines: u32) -> anyhow::Re
         .without("aside")
         .with(limit)
         .through_a_model(&[], Table::new());
+
     let dir = tempfile::tempdir()?;
     let settings = format!(
         "llm = \"openai:stub@{}/v1\"\nllm_concurrency_max = {CROWD}\nllm_timeout = \"60s\"\n",
@@ -221,6 +228,7 @@ async fn lines(
             break;
         }
     }
+
     for lines in talks.values_mut() {
         lines.sort_by_key(|line| line.order);
     }

@@ -10,10 +10,10 @@ use tokio::task::JoinSet;
 
 /// How the prompt for a character's summary of a person begins.
 pub(crate) const SUMMARY: &str = "You keep a summary of what ";
-/// As many as all-MiniLM-L6-v2 has.
+/// The same number as all-MiniLM-L6-v2.
 const DIMENSIONS: usize = 384;
 
-/// It also embeds, by chance: the same text gets the same numbers, and they mean nothing.
+/// It also serves fake embeddings, which are deterministic for each text but meaningless.
 pub(crate) struct LoggingModel {
     pub(crate) url: String,
     _serving: JoinSet<std::io::Result<()>>,

@@ -1,5 +1,5 @@
-//! Measures what Parlor promises, each figure beside a raw baseline that was taken in the same run
-//! on the same servers: hardware is noisy, ratios are less so. See `bench/README.md`.
+//! Measures Parlor's performance. Each figure is reported beside a raw baseline from the same run
+//! on the same servers, because ratios are less noisy than absolute numbers. See `bench/README.md`.
 
 mod bots;
 mod command;
@@ -167,6 +167,7 @@ async fn main() -> anyhow::Result<()> {
         Some(Part::Busy) => return processors::keep_busy(),
         None => {}
     }
+
     let program = options.parlor.canonicalize().with_context(|| {
         format!(
             "there is no '{}': cargo build --release -p parlor",
@@ -177,7 +178,8 @@ async fn main() -> anyhow::Result<()> {
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
     let wanted = |item| options.only.is_empty() || options.only.contains(&item);
-    // First, because it measures the memory of this process.
+
+    // This runs first, because it measures the memory of this process.
     if wanted(Item::Year) {
         year::measure(&setting, &mut report, options.year_every.into()).await?;
     }
@@ -243,11 +245,13 @@ async fn main() -> anyhow::Result<()> {
         let stored = options.stored;
         generation::measure_reads(&setting, &mut report, people, stored).await?;
     }
+
     report.write(&options.out)?;
     println!("\n{}", report.markdown());
     if options.release {
         return released.replace(&report, &options.released);
     }
+
     let worse = released.worse(&report.figures, &report.machine);
     ensure!(
         worse.is_empty(),

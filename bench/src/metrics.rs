@@ -12,7 +12,7 @@ impl ServerMetrics {
         Ok(Self(metrics.error_for_status()?.text().await?))
     }
 
-    /// The sum of a metric, whatever its labels; `None` where the server has not counted yet.
+    /// Returns the sum of a metric over all its labels, or `None` if it has not been reported yet.
     pub(crate) fn sum(&self, name: &str) -> anyhow::Result<Option<f64>> {
         let of_it = |line: &&str| {
             let rest = line.strip_prefix(name);

@@ -1,5 +1,5 @@
-//! Servers that are parts of this program. Each runs as a process of its own, so that it shares nothing with what is
-//! measured.
+//! Helper servers that are built into this program. Each runs in its own process, so that it shares
+//! nothing with what is measured.
 
 use anyhow::Context;
 use axum::Router;

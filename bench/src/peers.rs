@@ -14,11 +14,13 @@ use std::time::Duration;
 use tokio::process::Command;
 
 /// How long a program may take, its start and warming up included.
-const PATIENCE: Duration = Duration::from_secs(180);
-/// Conversations of Parlor across processes: several seconds of work.
+const TIMEOUT: Duration = Duration::from_secs(180);
+/// The number of conversations that Parlor runs across processes, enough for several seconds of
+/// work.
 const CONVERSATIONS: usize = 5_000;
 const CONVERSATIONS_WITH_CHAINS: usize = 20_000;
-/// Bots of Parlor in one process. Like those of the peers, they answer without a pause.
+/// The number of bots that Parlor runs in one process. Like the peers' bots, they answer without a
+/// pause.
 const BOTS: u32 = 1_000;
 
 /// Where bots talk.
@@ -66,7 +68,8 @@ impl Contender {
         }
     }
 
-    /// How far ahead it is meant to be. Chains have no target: they only gain by skipping the broker.
+    /// The target ratio of Parlor's rate to a peer's. Chains have no target, because they gain only
+    /// by skipping the broker.
     fn ahead(self) -> Option<Target> {
         match self {
             Self::Memory | Self::Sqlite => Some(Target::AtLeast(10.0)),
@@ -209,11 +212,13 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             }
             there
         });
+
         let mut ours: Vec<_> = place
             .contenders()
             .iter()
             .map(|contender| (*contender, Vec::new()))
             .collect();
+
         for _ in 0..setting.rounds {
             for (contender, rates) in &mut ours {
                 rates.push(contender.messages_per_s(setting).await?);
@@ -271,17 +276,19 @@ impl Peer {
             .env("PYTHONPYCACHEPREFIX", installed.join("cache"))
             .stdin(Stdio::null())
             .kill_on_drop(true);
-        let output = match tokio::time::timeout(PATIENCE, command.output()).await {
+
+        let output = match tokio::time::timeout(TIMEOUT, command.output()).await {
             Ok(output) => output.with_context(|| format!("{} can't be started", self.name))?,
-            Err(_) => bail!("{} did not end within {PATIENCE:?}", self.name),
+            Err(_) => bail!("{} did not end within {TIMEOUT:?}", self.name),
         };
+
         let said = String::from_utf8_lossy(&output.stdout);
-        let told = said
+        let result = said
             .lines()
             .rev()
             .find_map(|line| serde_json::from_str::<PeerResult>(line).ok());
-        match told {
-            Some(told) if output.status.success() => Ok(told.messages_per_second),
+        match result {
+            Some(result) if output.status.success() => Ok(result.messages_per_second),
             _ => bail!("{}: {}", self.name, String::from_utf8_lossy(&output.stderr)),
         }
     }

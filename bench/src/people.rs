@@ -16,7 +16,7 @@ use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 /// People who connect, or say their first line, at the same time.
 pub(crate) const AT_ONCE: usize = 100;
 /// How long a frame may take.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 const PASSWORD: &str = "four kettles under the stairs";
 
 /// Somebody who has signed in.
@@ -32,8 +32,10 @@ impl Person {
         username: &str,
         name: &str,
     ) -> anyhow::Result<Self> {
-        let wish = json!({ "username": username, "name": name, "password": PASSWORD });
-        Self::stranger(gateway)?.post("/register", wish).await?;
+        let registration = json!({ "username": username, "name": name, "password": PASSWORD });
+        Self::stranger(gateway)?
+            .post("/register", registration)
+            .await?;
         Self::sign_in(gateway, username).await
     }
 
@@ -123,7 +125,7 @@ impl Socket {
     pub(crate) async fn connect(address: SocketAddr, request: Request) -> anyhow::Result<Self> {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
-        // By default each connection sets aside 128 KiB, and fills them with zeros for each read.
+        // By default each connection reserves 128 KiB, and zeroes it for each read.
         let config = WebSocketConfig::default().read_buffer_size(4_096);
         let (socket, _) =
             tokio_tungstenite::client_async_with_config(request, stream, Some(config)).await?;
@@ -136,7 +138,7 @@ impl Socket {
 
     pub(crate) async fn next(&mut self) -> anyhow::Result<String> {
         loop {
-            let next = tokio::time::timeout(PATIENCE, self.0.next()).await;
+            let next = tokio::time::timeout(TIMEOUT, self.0.next()).await;
             match next.context("no frame came")? {
                 Some(Ok(Message::Text(text))) => return Ok(text.to_string()),
                 Some(Ok(Message::Close(frame))) => bail!("the connection was closed: {frame:?}"),

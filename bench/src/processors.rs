@@ -75,7 +75,7 @@ impl Ticks {
         })
     }
 
-    /// How the time since then was spent.
+    /// Returns how processor time was spent since `before`.
     pub(crate) fn since(self, before: Self) -> Shares {
         let percent = |now: f64, then: f64| 100.0 * (now - then) / (self.all - before.all).max(1.0);
         Shares {
@@ -85,7 +85,8 @@ impl Ticks {
     }
 }
 
-/// How long each thread of a process has run, in nanoseconds. The sum in `/proc/PID/stat` goes in steps of 10 ms.
+/// How long each thread of a process has run, in nanoseconds. The total in `/proc/PID/stat` only
+/// has a resolution of 10 ms.
 pub(crate) struct ProcessTime(HashMap<OsString, u64>);
 
 impl ProcessTime {
@@ -101,7 +102,8 @@ impl ProcessTime {
         Ok(Self(times))
     }
 
-    /// The processor time since then. A thread that has ended meanwhile is missing; Tokio's end after ten idle seconds.
+    /// Returns the processor time used since `before`. Threads that have exited meanwhile are not
+    /// counted, and Tokio's exit after ten idle seconds.
     pub(crate) fn since(&self, before: &Self) -> Duration {
         let then = |thread| before.0.get(thread).copied().unwrap_or_default();
         let each = self
@@ -117,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_are_of_the_time_of_all_processors() {
+    fn shares_are_percentages_of_the_total_processor_time() {
         let before = Ticks::of("cpu  10 0 10 70 5 0 0 5 0 0\ncpu0 1 2").unwrap();
         let after = Ticks::of("cpu  60 10 30 80 15 0 0 5 40 0\n").unwrap();
         let shares = after.since(before);

@@ -1,4 +1,4 @@
-//! The figures of the last release, and which of a run's figures are worse.
+//! Stores the figures of the last release, and finds those that have regressed in a run.
 
 use crate::report::{Figure, Report, Runs, Target};
 use anyhow::Context;
@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// A figure is worse when its best round is behind the release's worst round by more than this factor: runs on a
-/// quiet machine differ that much.
+/// A figure has regressed when its best round is worse than the release's worst round by more than
+/// this factor. Runs on a quiet machine differ by that much.
 const NOISE: f64 = 1.4;
 /// The same factor for p99, which a single hiccup can move.
 const NOISE_OF_P99: f64 = 2.0;
-/// Units of figures that say little about the machine: ratios, shares and memory.
+/// The units of figures that hardly depend on the machine: ratios, percentages and memory.
 const PORTABLE: [&str; 4] = ["", "%", "MiB", "kB"];
 
 /// The figures that have a target, by name.
@@ -43,7 +43,8 @@ impl Released {
         std::fs::write(path, json).with_context(|| format!("'{}' can't be written", path.display()))
     }
 
-    /// A line for each figure that got worse. Times and rates count only on the same kind of machine.
+    /// Returns a line for each figure that has regressed. Times and rates are compared only on the
+    /// same kind of machine.
     pub(crate) fn worse(&self, figures: &[Figure], machine: &str) -> Vec<String> {
         let compare = |figure: &Figure| {
             let then = self.0.get(&figure.name)?;

@@ -1,4 +1,4 @@
-//! What was measured, for people and for scripts.
+//! The measured figures, as Markdown for people and as JSON for scripts.
 
 mod headlines;
 
@@ -213,7 +213,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn figures_are_written_for_people() {
+    fn numbers_are_rounded_and_have_thousands_separators() {
         assert_eq!(short(1_234_567.0), "1,234,567");
         assert_eq!(short(12.345), "12.3");
         assert_eq!(short(0.5), "0.50");

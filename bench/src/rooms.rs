@@ -24,14 +24,14 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 const ROOMS: usize = 1_000;
 const PEOPLE: usize = 8;
 const CHARACTERS: usize = 8;
-/// Groups of accounts; each sits in a share of the rooms.
+/// The number of groups of accounts. The rooms are divided among the groups.
 const GROUPS: usize = 8;
 /// The interval between lines in each room, and the number of lines.
 const EVERY: Duration = Duration::from_secs(10);
 const LINES: usize = 3;
 /// The text before a line's number.
 const MARK: &str = "Is the owl late again with letter ";
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The timings of one run.
 struct RoomTimes {
@@ -57,6 +57,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         servers.end().await?;
         postgres.push(times?);
     }
+
     let of = |rounds: &[RoomTimes], figure: fn(&RoomTimes) -> f64| {
         rounds.iter().map(figure).collect::<Vec<_>>()
     };
@@ -66,6 +67,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         "ms",
         spread(&bare),
     ));
+
     for (store, rounds) in [("SQLite", sqlite), ("PostgreSQL", postgres)] {
         let name = format!("{ROOMS} rooms, {store}");
         let p99 = of(&rounds, |times| times.reached.quantile(0.99));
@@ -129,6 +131,7 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
         file: scenario.write(dir.path())?,
         dir,
     };
+
     let mut server = ServerProcess::start(
         &setting.program,
         &[&up_args(&play), more].concat(),
@@ -137,11 +140,13 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
     let gateway = address_in(&server.line(|line| address_in(line).is_some()).await?.0)
         .context("it has an address")?;
     let server = server.drain();
+
     let mut people = Vec::new();
     for n in 0..GROUPS * PEOPLE {
         people
             .push(Person::sign_up(gateway, &format!("person{n}"), &format!("Visitor {n}")).await?);
     }
+
     let room = async |n: usize| {
         let group = &people[n % GROUPS * PEOPLE..][..PEOPLE];
         let cast = play.world.cast.iter().cycle().skip(n).take(CHARACTERS);
@@ -151,6 +156,7 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
             .await?;
         futures::future::try_join_all(group.iter().map(|person| person.sit_down(&room))).await
     };
+
     let times = talk(many(ROOMS, room).await?, 1).await;
     server.stop().await?;
     times
@@ -160,15 +166,15 @@ async fn on_parlor(setting: &Setting, more: &[String]) -> anyhow::Result<RoomTim
 async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTimes> {
     let (heard, mut hearings) = mpsc::channel(ROOMS * LINES * PEOPLE);
     let mut readers = JoinSet::new();
-    let mut mouths = Vec::new();
+    let mut writers = Vec::new();
     let answers = Arc::new(AtomicU32::new(0));
     for socket in rooms.into_iter().flatten() {
-        let (mouth, mut ear) = socket.0.split();
+        let (writer, mut reader) = socket.0.split();
         let heard = heard.clone();
         let answers = answers.clone();
-        mouths.push(mouth);
+        writers.push(writer);
         readers.spawn(async move {
-            while let Some(Ok(frame)) = ear.next().await {
+            while let Some(Ok(frame)) = reader.next().await {
                 let frame = frame.to_text().unwrap_or_default();
                 if frame.contains(r#""type":"ai_response""#) {
                     answers.fetch_add(1, Ordering::Relaxed);
@@ -178,6 +184,7 @@ async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTim
             }
         });
     }
+
     let began = Instant::now() + Duration::from_secs(2);
     let ticks = Ticks::now()?;
     let mut sent = Vec::with_capacity(ROOMS * LINES);
@@ -186,18 +193,20 @@ async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTim
         sent.push(Instant::now());
         for person in (line / ROOMS..).take(senders) {
             let frame = json!({ "content": format!("{MARK}{line}?") }).to_string();
-            mouths[line % ROOMS * PEOPLE + person % PEOPLE]
+            writers[line % ROOMS * PEOPLE + person % PEOPLE]
                 .send(Message::text(frame))
                 .await?;
         }
     }
+
     let answers_per_second = f64::from(answers.load(Ordering::Relaxed))
         / f64::from(u32::try_from(PEOPLE)?)
         / began.elapsed().as_secs_f64();
     let idle = Ticks::now()?.since(ticks).idle;
+
     let mut reached = vec![(0, Duration::ZERO); sent.len()];
     for _ in 0..sent.len() * PEOPLE {
-        let (line, at) = timeout(PATIENCE, hearings.recv())
+        let (line, at) = timeout(TIMEOUT, hearings.recv())
             .await
             .ok()
             .flatten()
@@ -208,6 +217,7 @@ async fn talk(rooms: Vec<Vec<Socket>>, senders: usize) -> anyhow::Result<RoomTim
         reached.iter().all(|(people, _)| *people == PEOPLE),
         "somebody heard a line twice"
     );
+
     Ok(RoomTimes {
         reached: reached.into_iter().map(|(_, took)| took).collect(),
         answers_per_second,

@@ -1,4 +1,5 @@
-//! Whether cost grows as the work does: the same job at one size and at ten times that size.
+//! Measures whether cost grows in proportion to the work, by running the same job at one size and
+//! at ten times that size.
 
 use crate::report::{Figure, Report, Target, spread};
 use crate::setting::{House, Setting};
@@ -39,7 +40,8 @@ impl Job {
         }
     }
 
-    /// Seconds for each piece of work, and the peak memory of a command that ends by itself.
+    /// Returns the seconds per unit of work and, if the job is a command that exits by itself, its
+    /// peak memory.
     async fn cost(self, setting: &Setting, size: u32) -> anyhow::Result<(f64, Option<f64>)> {
         let pieces = f64::from(size);
         let count = usize::try_from(size)?;
@@ -82,6 +84,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             times.push(large.0 / small.0);
             memories.extend(large.1.zip(small.1).map(|(large, small)| large / small));
         }
+
         let name = format!("{} ÷ {size} {what}", size * 10);
         let figure = Figure::new(
             format!("{name}: time for the same work"),

@@ -1,4 +1,5 @@
-//! What all measurements need: the program, the servers, names that no other run has.
+//! What all measurements share: the program under test, the servers, and names that are unique to a
+//! run.
 
 use anyhow::Context;
 use lapin::options::{ExchangeDeleteOptions, QueueDeleteOptions};
@@ -21,7 +22,8 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 use uuid::Uuid;
 
-/// Processes of `parlor up --split` for the Friends: gateway, relay and four characters.
+/// The number of processes of `parlor up --split` for Friends: the gateway, the relay and four
+/// characters.
 const ROLES: usize = 6;
 /// The same with two workers instead of the characters.
 const ROLES_WITH_WORKERS: usize = 4;
@@ -39,10 +41,11 @@ pub(crate) struct Setting {
     pub(crate) salt: Uuid,
 }
 
-/// The servers of one run: a database of its own, and a broker whose names are told apart by world.
+/// The servers of one run: its own database, and a shared broker on which names are unique to each
+/// world.
 pub(crate) struct Servers {
     pub(crate) amqp_url: String,
-    /// Brokers that carry the worlds in place of RabbitMQ.
+    /// The Kafka brokers, if they are used instead of RabbitMQ.
     pub(crate) kafka: Option<String>,
     pub(crate) postgres_url: String,
     pub(crate) store: Arc<dyn Store>,
@@ -50,8 +53,8 @@ pub(crate) struct Servers {
     database: String,
 }
 
-/// A Kafka that runs only while it is needed: even idle it takes a tenth of a small machine, which the
-/// other measurements would miss.
+/// A Kafka that runs only while it is needed. Even when idle it uses a tenth of a small machine,
+/// which would distort the other measurements.
 pub(crate) struct Kafka {
     pub(crate) brokers: String,
     /// The process that keeps it running until its input is closed. `None` if the environment names a Kafka.
@@ -66,7 +69,7 @@ pub(crate) struct Stageplay {
     pub(crate) dir: TempDir,
 }
 
-/// How the server is put together.
+/// How the server's roles are divided among processes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum House {
     /// `parlor up`
@@ -75,7 +78,7 @@ pub(crate) enum House {
     Split,
     /// The same with chains: lines skip the broker while a role is behind.
     SplitWithChains,
-    /// `parlor up --split --workers 2` with chains: hardly a line passes the broker.
+    /// `parlor up --split --workers 2` with chains: hardly any line goes through the broker.
     WorkersWithChains,
 }
 
@@ -147,6 +150,7 @@ impl Setting {
             .execute(&mut admin)
             .await?;
         settle_log(&mut admin).await?;
+
         let (server, _) = admin_url
             .rsplit_once('/')
             .context("the PostgreSQL URL has no path")?;
@@ -157,6 +161,7 @@ impl Setting {
         };
         let store = PostgresStore::connect(&postgres_url, options, self.clock.clone()).await?;
         store.migrate().await?;
+
         Ok(Servers {
             amqp_url,
             kafka: None,
@@ -183,6 +188,7 @@ impl Setting {
             House::WorkersWithChains => ROLES_WITH_WORKERS,
         };
         args.extend(house.flags().iter().map(|flag| (*flag).to_owned()));
+
         let dir = play.dir.path();
         let mut server = ServerProcess::start_with(&self.program, &args, dir, house.variables())?;
         for _ in 0..lines {
@@ -208,17 +214,19 @@ impl Kafka {
                 holder: None,
             });
         }
+
         let services = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/services");
-        let tell = format!("echo \"${KAFKA_BROKERS}\"; exec cat");
+        let script = format!("echo \"${KAFKA_BROKERS}\"; exec cat");
         let mut holder = Command::new(services)
-            .args(["run", "kafka", "--", "sh", "-c", &tell])
+            .args(["run", "kafka", "--", "sh", "-c", &script])
             // A separate set of servers, so that it can stop regardless of who uses the others.
             .env("PARLOR_SERVICES_INSTANCE", "bench")
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()?;
-        let told = holder.stdout.take().context("it has an output")?;
-        let brokers = BufReader::new(told).lines().next_line().await?;
+
+        let stdout = holder.stdout.take().context("it has an output")?;
+        let brokers = BufReader::new(stdout).lines().next_line().await?;
         Ok(Self {
             brokers: brokers.context("Kafka did not start")?,
             holder: Some(holder),
@@ -235,7 +243,8 @@ impl Kafka {
     }
 }
 
-/// `parlor up WORLD` that starts nothing by itself, with the same dice as the scenarios.
+/// The arguments for a `parlor up WORLD` that starts no conversations by itself, and uses the same
+/// seed as the scenarios.
 pub(crate) fn up_args(play: &Stageplay) -> Vec<String> {
     let seed = scenario::SEED.to_string();
     let file = play.file.display().to_string();
@@ -262,7 +271,7 @@ impl Servers {
         )
     }
 
-    /// A bus of the bench's own, with the world's inboxes declared.
+    /// Opens a bus connection for the benchmark itself, and declares the world's inboxes.
     pub(crate) async fn bus(
         &self,
         world: &World,

@@ -18,7 +18,7 @@ const TIME: Duration = Duration::from_secs(3);
 const BATCH: u32 = 1_000;
 /// Lines that the speakers remember, as in a world.
 const WINDOW: usize = 5;
-/// Lines of the Friends grammar that the markov model and the replay are made of.
+/// The number of lines from the Friends grammar that the markov and replay dialects are built from.
 const LEARNT: u32 = 20_000;
 
 /// What the Friends say.
@@ -34,7 +34,7 @@ pub(crate) struct Dialect {
     cast: [Arc<Character>; 2],
 }
 
-/// How fast it was.
+/// A dialect's measured speed.
 pub(crate) struct Speed {
     /// Lines per second.
     pub(crate) lines_per_second: f64,
@@ -59,12 +59,14 @@ pub(crate) fn dialects() -> Result<Vec<Dialect>, Error> {
         let grammar = Arc::clone(&spoken);
         Box::new(move |prompt| grammar.line(prompt).unwrap_or_default())
     });
+
     let mut chat = String::new();
     let mut trainer = Trainer::new(MarkovOrder::new(2));
     talk(&grammar, LEARNT, &mut |prompt, line| {
         trainer.add(line);
         let _ = writeln!(chat, "{}: {line}", prompt.speaker.name);
     });
+
     let markov = Markov::read(&trainer.finish()?.0)?;
     let replay = Replay::new(ReplayLines::read(chat.as_bytes())?, None)?;
     let templates = Templates::parse(TEMPLATES)?;
@@ -95,7 +97,7 @@ any = ["So, [topic]. What do we think?", "[other], we have to talk about [topic]
 "#;
 
 impl Dialect {
-    /// Lets two people talk for a while.
+    /// Generates lines for [`TIME`], after one batch to warm up.
     pub(crate) fn measure(&self) -> Speed {
         talk(self, BATCH, &mut |_, _| {});
         let mut lines = 0u32;
@@ -112,7 +114,7 @@ impl Dialect {
     }
 }
 
-/// Two people talk; `see` gets each line.
+/// Generates a conversation between two characters, and passes each line to `see`.
 fn talk(dialect: &Dialect, lines: u32, see: &mut dyn FnMut(&Prompt, &str)) {
     let cast = &dialect.cast;
     let mut prompt = Prompt {
@@ -123,6 +125,7 @@ fn talk(dialect: &Dialect, lines: u32, see: &mut dyn FnMut(&Prompt, &str)) {
             Dice::new(7, Uuid::nil()),
         )
     };
+
     for n in 0..lines {
         let me = (n % 2) as usize;
         prompt.speaker = Arc::clone(&cast[me]);

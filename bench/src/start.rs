@@ -1,4 +1,4 @@
-//! From the start of the program to the first line that a character says.
+//! Measures the time from starting the program to the first line that a character says.
 
 use crate::report::{Figure, Report, Target};
 use crate::setting::Setting;
@@ -20,6 +20,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         bare.push(version(&setting.program).await?);
         firsts.push(first_line(setting).await?);
     }
+
     let spread = |times: Vec<Duration>| times.into_iter().collect::<Samples>().spread();
     report.add(Figure::new(
         "bare process: parlor --version",

@@ -20,10 +20,10 @@ use uuid::Uuid;
 /// Warm-up conversations.
 const WARM_UP: usize = 50;
 /// How often to check whether the run has finished.
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// How long a run may take.
-const PATIENCE: Duration = Duration::from_secs(120);
-/// Lines of a conversation of the Friends.
+const TIMEOUT: Duration = Duration::from_secs(120);
+/// The number of lines in a Friends conversation.
 const LINES: usize = 10;
 /// The number of messages sampled for their size.
 const SIZED: u32 = 1_000;
@@ -71,6 +71,7 @@ pub(crate) async fn measure(
             false,
         ),
     ];
+
     let mut body_bytes = BODY_BYTES;
     let mut bare = Vec::new();
     for round in 0..setting.rounds {
@@ -85,6 +86,7 @@ pub(crate) async fn measure(
                     "not every message is stored: {counts:?}"
                 );
             }
+
             body_bytes = mean_body_bytes(&servers, &play.world).await?;
             servers.remove(&play.world.topology()).await?;
             #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
@@ -94,8 +96,9 @@ pub(crate) async fn measure(
             bare.push(baseline);
         }
     }
+
     servers.end().await?;
-    tell(report, conversations, body_bytes, bare, variants);
+    add_to_report(report, conversations, body_bytes, bare, variants);
     Ok(())
 }
 
@@ -111,7 +114,7 @@ fn variant(name: &'static str, house: House, exact: bool) -> Variant {
     }
 }
 
-fn tell(
+fn add_to_report(
     report: &mut Report,
     conversations: u32,
     body_bytes: usize,
@@ -121,6 +124,7 @@ fn tell(
     let spread = |values: Vec<f64>| values.into_iter().collect::<Samples>().spread();
     let name = format!("bare client: publish, confirm, consume, acknowledge ({body_bytes} B)");
     report.add(Figure::new(name, "messages/s", spread(bare)));
+
     for Variant {
         name,
         house,
@@ -147,19 +151,22 @@ fn tell(
     }
 }
 
-/// Messages per second of conversations of the Friends in several processes, on these Kafka brokers or on RabbitMQ.
+/// Measures the messages per second of Friends conversations across several processes, on these
+/// Kafka brokers or else on RabbitMQ.
 pub(crate) async fn across_processes(
     setting: &Setting,
     house: House,
     kafka: Option<String>,
     conversations: usize,
 ) -> anyhow::Result<f64> {
-    // The broker remembers which store a world of this name belonged to.
+    // Each run needs a new world name, because the broker remembers which store a world belonged
+    // to.
     static RUNS: AtomicU32 = AtomicU32::new(0);
     let part = format!("across{}", RUNS.fetch_add(1, Ordering::Relaxed));
     let mut servers = setting.servers(&part).await?;
     servers.kafka = kafka;
     let play = setting.friends(&part, true)?;
+
     let (per_s, counts) = run(setting, &servers, &play, house, conversations).await?;
     ensure!(
         counts.lines == (conversations * LINES) as u64,
@@ -200,15 +207,19 @@ async fn run(
         engine,
         bus,
     };
+
     run.go(WARM_UP, Uuid::from_u128(1)).await?;
     run.settled().await?;
     let before = load::count(&*servers.store, &play.world.name).await?;
+
     let took = run.go(n, Uuid::from_u128(2)).await?;
     run.settled().await?;
     let after = load::count(&*servers.store, &play.world.name).await?;
     load::check(&after)?;
+
     run.bus.close().await;
     server.stop().await?;
+
     let counts = Counts {
         conversations: after.conversations - before.conversations,
         active: after.active,
@@ -236,12 +247,14 @@ impl Run<'_> {
         let clock = &*self.setting.clock;
         let salt = Uuid::new_v5(&self.setting.salt, salt.as_bytes());
         let openings = Openings::write(&self.engine, store, clock, n, salt, false).await?;
+
         let started = std::time::Instant::now();
         let at = clock.now();
         openings.release(&*self.bus).await?;
         openings.clear(store).await?;
-        load::until_closed(store, &self.world.name, LOOK_EVERY, PATIENCE).await?;
+        load::until_closed(store, &self.world.name, POLL_INTERVAL, TIMEOUT).await?;
         let took = started.elapsed();
+
         // Asides may come after the last line.
         self.settled().await?;
         let last = store.world_messages(&self.world.name, None, 1).await?;
@@ -261,14 +274,15 @@ impl Run<'_> {
             .into_iter()
             .map(|binding| binding.inbox)
             .collect();
-        let deadline = std::time::Instant::now() + PATIENCE;
+
+        let deadline = std::time::Instant::now() + TIMEOUT;
         let mut quiet = 0;
         while quiet < 3 {
             ensure!(
                 std::time::Instant::now() < deadline,
-                "inboxes are not empty in {PATIENCE:?}"
+                "inboxes are not empty in {TIMEOUT:?}"
             );
-            load::until_sent(&*self.servers.store, &self.world.name, PATIENCE).await?;
+            load::until_sent(&*self.servers.store, &self.world.name, TIMEOUT).await?;
             let waiting = self
                 .bus
                 .inboxes(&inboxes)

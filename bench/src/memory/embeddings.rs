@@ -23,8 +23,8 @@ impl EmbeddingServer {
             .stdout(Stdio::piped())
             .kill_on_drop(true)
             .spawn()?;
-        let told = child.stdout.take().context("it has an output")?;
-        let url = BufReader::new(told).lines().next_line().await?;
+        let stdout = child.stdout.take().context("it has an output")?;
+        let url = BufReader::new(stdout).lines().next_line().await?;
         let url = url.context("the embedding model did not start")?;
         Ok(Self {
             spec: format!("openai:all-MiniLM-L6-v2@{url}"),

@@ -1,4 +1,5 @@
-//! A server on which people have a past with a character, and a model that keeps the latest prompt.
+//! A server on which people have past talks with a character, and a model that records the latest
+//! prompt.
 
 use super::past::{PastChat, PastTalks};
 use crate::logging_model::{LoggingModel, SUMMARY, reply};
@@ -44,13 +45,13 @@ tokens_per_day_max = 1000000000
 "#;
 const PERSONA: &str = "An old friend who has known the person for years and likes to hear how things are going. Warm, \
     curious and a little teasing; asks one question at a time, and tells of their own days when there is something to tell.";
-/// Five of them take about the room of a real summary.
+/// Five copies are about as long as a real summary.
 const SUMMARY_SENTENCE: &str =
     "They have talked about this and that, and about how the days go by, and then some more. ";
 const SUMMARY_SENTENCES: usize = 5;
 const ANSWER_WITHIN: Duration = Duration::from_secs(120);
-const EMBEDDING_PATIENCE: Duration = Duration::from_secs(1_800);
-const LOOK_EVERY: Duration = Duration::from_millis(200);
+const EMBEDDING_TIMEOUT: Duration = Duration::from_secs(1_800);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 pub(super) struct MemoryHouse<'a> {
     setting: &'a Setting,
@@ -76,7 +77,7 @@ pub(super) struct Visitor {
 }
 
 impl<'a> MemoryHouse<'a> {
-    /// Each past gets a person of its own, known by its number.
+    /// Creates one person for each past, identified by the past's index.
     pub(super) async fn with(
         setting: &'a Setting,
         postgres: Option<&'a Servers>,
@@ -102,6 +103,7 @@ impl<'a> MemoryHouse<'a> {
             latest,
             dir: tempfile::tempdir()?,
         };
+
         let names: BTreeSet<_> = pasts.iter().map(|past| past.character.as_str()).collect();
         let character = |name| {
             format!(
@@ -132,7 +134,7 @@ impl<'a> MemoryHouse<'a> {
         Ok(house)
     }
 
-    /// Writes the pasts into the store, where their lines can have their own dates.
+    /// Writes the pasts directly to the store, so that their lines can have their original dates.
     async fn write(
         &self,
         pasts: impl Iterator<Item = (ConversationId, &PastTalks)>,
@@ -144,6 +146,7 @@ impl<'a> MemoryHouse<'a> {
                 Arc::new(SqliteStore::open(options, self.setting.clock.clone()).await?)
             }
         };
+
         for (first_chat, past) in pasts {
             let like = store
                 .session(first_chat)
@@ -179,6 +182,7 @@ impl<'a> MemoryHouse<'a> {
             embeddings.unwrap_or_default(),
         );
         std::fs::write(self.dir.path().join("parlor.toml"), settings)?;
+
         let args = [
             "up",
             "memory.toml",
@@ -194,15 +198,16 @@ impl<'a> MemoryHouse<'a> {
             server: server.drain(),
             address: address_in(&banner).context("it has an address")?,
         };
+
         let began = Instant::now();
         while embeddings.is_some()
             && open.metrics().await?.sum(metric::LINES_TO_EMBED)? != Some(0.0)
         {
             ensure!(
-                began.elapsed() < EMBEDDING_PATIENCE,
+                began.elapsed() < EMBEDDING_TIMEOUT,
                 "the old lines are still not embedded"
             );
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         Ok(open)
     }
@@ -234,13 +239,14 @@ impl OpenHouse<'_> {
             .person
             .post(&messages, json!({ "content": question }))
             .await?;
-        // The first answer from a long past may take longer than one request waits.
+        // With a long past, the first answer may outlast a request's wait, so repeat the request.
         while said["answer"].is_null() && began.elapsed() < ANSWER_WITHIN {
             let again = json!({ "content": question, "id": said["line"]["id"] });
             said = visitor.person.post(&messages, again).await?;
         }
         let took = began.elapsed();
         visitor.person.delete(&path).await?;
+
         let (answers, prompt) = self.house.latest.lock().clone();
         ensure!(
             said["answer"]["content"] == reply(answers),
@@ -252,8 +258,8 @@ impl OpenHouse<'_> {
 
 impl Visitor {
     async fn begin(&self, is_blank: bool) -> anyhow::Result<ConversationId> {
-        let wish = json!({ "character": self.character, "blank": is_blank });
-        let begun = self.person.post("/me/sessions", wish).await?;
+        let request = json!({ "character": self.character, "blank": is_blank });
+        let begun = self.person.post("/me/sessions", request).await?;
         Ok(serde_json::from_value(begun["id"].clone())?)
     }
 }

@@ -8,7 +8,7 @@ use serde_json::Value;
 use std::collections::HashMap;
 use std::path::Path;
 
-/// Its questions have no answer in the text.
+/// The category of questions that have no answer in the text.
 const ADVERSARIAL: u8 = 5;
 
 #[derive(Deserialize)]
@@ -38,6 +38,7 @@ pub(super) fn read(folder: &Path) -> anyhow::Result<Vec<PastTalks>> {
             .is_some_and(|extension| extension == "json")
     });
     files.sort();
+
     let mut pasts = Vec::new();
     for file in files {
         let read = || match serde_json::from_slice(&std::fs::read(&file)?)? {
@@ -64,6 +65,7 @@ fn past_of(sample: &Value) -> anyhow::Result<PastTalks> {
             .with_context(|| format!("'{key}' is missing"))
     };
     let person = text("speaker_a")?;
+
     let mut by_id = HashMap::new();
     let mut chats = Vec::new();
     while let Some(session) = talk.get(format!("session_{}", chats.len() + 1)) {
@@ -92,6 +94,7 @@ fn past_of(sample: &Value) -> anyhow::Result<PastTalks> {
         });
     }
     ensure!(!by_id.is_empty(), "'session_1' is missing");
+
     let asked = Vec::<LocomoQuestion>::deserialize(&sample["qa"]).context("'qa'")?;
     let answerable = asked
         .into_iter()

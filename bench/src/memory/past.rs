@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Utc};
 
-/// A line is in a prompt if this many of its first letters and digits are.
+/// A line counts as present in a prompt if this many of its first letters and digits are.
 const BEGINNING_CHARS: usize = 60;
 
 #[derive(Clone)]
@@ -51,7 +51,7 @@ impl Question {
     }
 }
 
-/// Prompts change quotation marks and spaces.
+/// Keeps only letters and digits, because prompts change quotation marks and spaces.
 fn letters(text: &str) -> impl Iterator<Item = char> {
     text.chars().filter(|letter| letter.is_alphanumeric())
 }

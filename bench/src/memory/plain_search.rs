@@ -1,4 +1,5 @@
-//! The baseline: textbook BM25 over single lines, each with its speaker's name, and no stems.
+//! The baseline: textbook BM25 over single lines, each prefixed with its speaker's name, without
+//! stemming.
 
 use super::past::PastTalks;
 use parlor_dialect::llm::tokens::estimate;
@@ -34,7 +35,7 @@ impl PlainSearch {
         search
     }
 
-    /// The best lines, as many as fit.
+    /// Returns the best lines, as many as fit in `tokens`.
     pub(super) fn find(&self, question: &str, mut tokens: usize) -> String {
         let asked = sorted_words(question);
         let count = self.rows.len() as f64;
@@ -44,6 +45,7 @@ impl PlainSearch {
             .map(|(_, words)| words.len() as f64)
             .sum::<f64>()
             / count;
+
         let score = |words: &[String]| {
             let damping = K1 * (1.0 - B + B * words.len() as f64 / average);
             let shared = words
@@ -56,6 +58,7 @@ impl PlainSearch {
             });
             scores.sum::<f64>()
         };
+
         let mut scored: Vec<_> = self
             .rows
             .iter()

@@ -1,4 +1,5 @@
-//! Facts that are mixed into a long past: some to be asked for in other words, and some that change.
+//! Facts that are planted in a long past. Some are asked about in other words, and some change
+//! later.
 
 use super::past::{PastLine, PastTalks, Question};
 use anyhow::Context;
@@ -30,7 +31,7 @@ impl PlantedFacts {
         read().with_context(|| format!("the facts in '{}' can't be read", file.display()))
     }
 
-    /// The facts are spread over all chats.
+    /// Plants the facts that are told once, spread evenly over all chats.
     pub(super) fn told_once_in(&self, past: &PastTalks) -> PastTalks {
         let mut past = PastTalks {
             questions: Vec::new(),
@@ -38,7 +39,7 @@ impl PlantedFacts {
         };
         for (number, fact) in self.told_once.iter().enumerate() {
             let chat = number * past.chats.len() / self.told_once.len();
-            tell(&mut past, chat, &fact.told);
+            plant(&mut past, chat, &fact.told);
             past.questions.push(Question {
                 text: fact.asked_in_other_words.clone(),
                 evidence: vec![fact.told.clone()],
@@ -47,7 +48,8 @@ impl PlantedFacts {
         past
     }
 
-    /// Each is told in the first third of the chats, and changes in the second.
+    /// Plants each changing fact in the first third of the chats, and its update in the second
+    /// third.
     pub(super) fn changed_in(&self, past: &PastTalks) -> PastTalks {
         let mut past = PastTalks {
             questions: Vec::new(),
@@ -56,8 +58,8 @@ impl PlantedFacts {
         let third = past.chats.len() / 3;
         for (number, fact) in self.changed.iter().enumerate() {
             let chat = number * third / self.changed.len();
-            tell(&mut past, chat, &fact.first);
-            tell(&mut past, chat + third, &fact.later);
+            plant(&mut past, chat, &fact.first);
+            plant(&mut past, chat + third, &fact.later);
             past.questions.push(Question {
                 text: fact.asked.clone(),
                 evidence: vec![fact.first.clone(), fact.later.clone()],
@@ -67,8 +69,8 @@ impl PlantedFacts {
     }
 }
 
-/// In the middle of a chat, with an answer that repeats nothing of it.
-fn tell(past: &mut PastTalks, chat: usize, fact: &str) {
+/// Inserts a fact in the middle of a chat, followed by an answer that doesn't repeat it.
+fn plant(past: &mut PastTalks, chat: usize, fact: &str) {
     let lines = &mut past.chats[chat].lines;
     let place = (lines.len() / 2..lines.len())
         .find(|place| lines[*place].is_by_person)

@@ -1,4 +1,5 @@
-//! How often a line that answers the question is in the prompt, beside plain search in as many tokens.
+//! Measures how often the prompt contains a line that answers the question. The baseline is a plain
+//! search with the same token budget.
 
 use super::embeddings::EmbeddingServer;
 use super::house::{MemoryHouse, OpenHouse};
@@ -9,13 +10,14 @@ use crate::report::{Figure, Report, Target, spread};
 use crate::setting::Setting;
 use parlor_dialect::llm::tokens::estimate;
 
-/// One row of the table: the pasts that are asked about, and what counts.
+/// One row of the table: the pasts that are asked about, and what counts as success.
 struct Trial {
     name: &'static str,
     pasts: Vec<PastTalks>,
-    /// From which lines of the evidence were found; `None` if the question doesn't count.
+    /// Decides success from which evidence lines were found. Returns `None` if the question doesn't
+    /// count.
     is_success: fn(&[bool]) -> Option<bool>,
-    /// In percent: by words, and with embeddings.
+    /// The targets in percent, without and with embeddings.
     targets: [Option<f64>; 2],
 }
 
@@ -53,6 +55,7 @@ pub(super) async fn measure(
             targets: [Some(80.0); 2],
         },
     ];
+
     let all: Vec<_> = trials.iter().flat_map(|trial| &trial.pasts).collect();
     let house = MemoryHouse::with(setting, None, &all).await?;
     let embeddings = EmbeddingServer::start().await;
@@ -61,6 +64,7 @@ pub(super) async fn measure(
         Ok(server) => ways.push(("with embeddings", Some(server.spec.as_str()))),
         Err(error) => println!("embeddings are left out: {error:#}"),
     }
+
     for (place, (way, spec)) in ways.into_iter().enumerate() {
         let open = house.open(spec).await?;
         let mut people = 0..;
@@ -69,7 +73,7 @@ pub(super) async fn measure(
             for (past, person) in trial.pasts.iter().zip(&mut people) {
                 findings.extend(ask_all(&open, person, past).await?);
             }
-            trial.tell(report, way, trial.targets[place], &findings);
+            trial.add_to_report(report, way, trial.targets[place], &findings);
         }
         open.server.stop().await?;
     }
@@ -99,7 +103,13 @@ async fn ask_all(
 }
 
 impl Trial {
-    fn tell(&self, report: &mut Report, way: &str, target: Option<f64>, findings: &[Findings]) {
+    fn add_to_report(
+        &self,
+        report: &mut Report,
+        way: &str,
+        target: Option<f64>,
+        findings: &[Findings],
+    ) {
         let figure = |who: String, found: fn(&Findings) -> &[bool]| {
             let counted: Vec<_> = findings
                 .iter()
@@ -113,6 +123,7 @@ impl Trial {
                 spread(&[share]),
             )
         };
+
         let parlor = figure(way.to_owned(), |one| &one.by_parlor);
         report.add(match target {
             Some(target) => parlor.target(Target::AtLeast(target)),

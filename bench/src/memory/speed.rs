@@ -1,4 +1,4 @@
-//! What recall costs with a long past, and with a tenth of it.
+//! Measures the cost of recall with a long past, and with one that is a tenth as long.
 
 use super::house::{MemoryHouse, OpenHouse};
 use super::past::{PastChat, PastLine, PastTalks};
@@ -19,7 +19,7 @@ struct RecallCosts {
     recall_ms: Vec<f64>,
     read_bytes: Vec<f64>,
     answer_ms: Vec<f64>,
-    /// Of the same question in a chat that remembers nothing.
+    /// The time for the same question in a blank chat, which recalls nothing.
     blank_answer_ms: Vec<f64>,
 }
 
@@ -44,10 +44,10 @@ async fn measure_on(
 ) -> anyhow::Result<()> {
     let store = postgres.map_or("SQLite", |_| "PostgreSQL");
     let house = MemoryHouse::with(setting, postgres, &[short, long]).await?;
-    let by_chance = format!("openai:chance@{}/v1", house.model.url);
+    let fake_embeddings = format!("openai:chance@{}/v1", house.model.url);
     for (way, embeddings) in [
         ("words", None),
-        ("words and meaning", Some(by_chance.as_str())),
+        ("words and meaning", Some(fake_embeddings.as_str())),
     ] {
         let open = house.open(embeddings).await?;
         let tenth = costs(&open, 0, short).await?;
@@ -110,6 +110,7 @@ async fn costs(
             metrics.sum(metric::RECALL_BYTES)?.unwrap_or(0.0),
         ))
     };
+
     let mut costs = RecallCosts::default();
     for question in past.questions.iter().cycle().take(QUESTIONS) {
         let (seconds_before, bytes_before) = so_far().await?;
@@ -130,8 +131,9 @@ fn p99(values: &[f64]) -> f64 {
     sorted[(sorted.len() * 99).div_ceil(100) - 1]
 }
 
-/// Each line is the first half of one real line and the second half of another. The talks have few words for so many
-/// lines, so each word is in more of them than it would be in a real past.
+/// Builds a long past in which each line joins the first half of one real line to the second half
+/// of another. The vocabulary is small for so many lines, so each word occurs in more lines than it
+/// would in a real past.
 fn long_past(setting: &Setting, talks: &[PastTalks], lines: usize) -> PastTalks {
     let real = talks.iter().flat_map(PastTalks::lines);
     let real: Vec<Vec<_>> = real
@@ -146,6 +148,7 @@ fn long_past(setting: &Setting, talks: &[PastTalks], lines: usize) -> PastTalks 
             text: words.join(" "),
         }
     };
+
     let mut at = setting.clock.now();
     let latest_first = (0..lines.div_ceil(CHAT_LINES)).map(|chat| {
         at -= CHAT_EVERY;

@@ -1,5 +1,5 @@
-//! A bare client on RabbitMQ: durable queues, persistent messages, confirms, the same headers and
-//! size of body as Parlor's, the same prefetch; each message acknowledged by itself.
+//! A bare RabbitMQ client. Like Parlor, it uses durable queues, persistent messages and confirms,
+//! with the same headers, body size and prefetch. It acknowledges each message individually.
 
 use crate::setting::{Servers, short};
 use anyhow::{Context, bail};
@@ -16,10 +16,10 @@ use std::time::{Duration, Instant};
 
 /// The number of queues, the same as in Friends.
 const QUEUES: usize = 4;
-/// Messages that wait for their confirm at once.
+/// The maximum number of unconfirmed messages.
 const IN_FLIGHT_MAX: usize = 1_024;
 /// How long a loop may take.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// What the bare client needs.
 pub(crate) struct RawBroker {
@@ -28,7 +28,7 @@ pub(crate) struct RawBroker {
     queues: Vec<ShortString>,
     properties: BasicProperties,
     body: Vec<u8>,
-    /// Two, as Parlor's publisher and consumer are mostly two processes.
+    /// Two connections, because Parlor's publisher and consumer are usually separate processes.
     connections: [Connection; 2],
 }
 
@@ -43,6 +43,7 @@ impl RawBroker {
         publishing
             .confirm_select(ConfirmSelectOptions::default())
             .await?;
+
         let (consumer, consuming) = servers.channel().await?;
         consuming
             .basic_qos(
@@ -50,6 +51,7 @@ impl RawBroker {
                 BasicQosOptions { global: true },
             )
             .await?;
+
         let mut queues = Vec::with_capacity(QUEUES);
         for n in 0..QUEUES {
             let queue = short(&format!("{name}-raw-{n}"))?;
@@ -75,14 +77,14 @@ impl RawBroker {
         let publish = self.publish(&self.queues, n);
         let consume = self.consume(&self.queues, n);
         let both = futures::future::try_join(publish, consume);
-        tokio::time::timeout(PATIENCE, both)
+        tokio::time::timeout(TIMEOUT, both)
             .await
             .context("the bare loop takes too long")??;
         Ok(per_s(n, started))
     }
 
-    /// As [`RawBroker::messages_per_s`] through one queue, from which each message is published to a
-    /// second one before it is acknowledged: messages per second that made both hops.
+    /// Like [`RawBroker::messages_per_s`], but each message is republished from one queue to a
+    /// second before it is acknowledged. Returns the messages per second that made both hops.
     pub(crate) async fn two_hops_per_s(&self, n: usize) -> anyhow::Result<f64> {
         let [first, second, ..] = self.queues.as_slice() else {
             bail!("two hops need two queues");
@@ -93,7 +95,7 @@ impl RawBroker {
             self.pass_on(first, second, n),
             self.consume(std::slice::from_ref(second), n),
         );
-        tokio::time::timeout(PATIENCE, all)
+        tokio::time::timeout(TIMEOUT, all)
             .await
             .context("the bare loop takes too long")??;
         Ok(per_s(n, started))

@@ -1,6 +1,6 @@
-//! A bare client on Kafka: a topic, a consumer group and a producer for each place, as Parlor has them:
-//! acknowledged by all replicas, idempotent, no lingering, offsets committed by hand; the same headers
-//! and size of body as a move.
+//! A bare Kafka client. Like Parlor, it has a topic, a consumer group and a producer for each
+//! place. Producers are idempotent, don't linger and wait for all replicas, and offsets are
+//! committed manually. Records have the same headers and body size as a move.
 
 use anyhow::{Context, bail};
 use futures::stream::{FuturesUnordered, StreamExt};
@@ -23,7 +23,7 @@ pub(crate) const BATCH_MAX: usize = 128;
 /// Warm-up records.
 const WARM_UP: usize = 700;
 /// How long a loop may take.
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the brokers may take to answer.
 const ANSWER_MAX: Duration = Duration::from_secs(10);
 
@@ -34,7 +34,7 @@ pub(crate) struct RawKafka {
     places: Vec<RawPlace>,
 }
 
-/// A topic's two ends.
+/// A topic's consumer and producer.
 struct RawPlace {
     consumer: StreamConsumer,
     producer: FutureProducer,
@@ -52,6 +52,7 @@ impl RawKafka {
         for made in admin.create_topics(&new, &AdminOptions::new()).await? {
             made.map_err(|(topic, code)| anyhow::anyhow!("topic '{topic}' can't be made: {code}"))?;
         }
+
         let mut places = Vec::with_capacity(TOPICS);
         for topic in &topics {
             let consumer: StreamConsumer = consumer(brokers, &format!("{topic}-group")).create()?;
@@ -59,12 +60,13 @@ impl RawKafka {
             let producer = producer(brokers).create()?;
             places.push(RawPlace { consumer, producer });
         }
+
         let raw = Self {
             admin,
             topics,
             places,
         };
-        tokio::time::timeout(PATIENCE, raw.joined()).await??;
+        tokio::time::timeout(TIMEOUT, raw.joined()).await??;
         Ok(raw)
     }
 
@@ -98,6 +100,7 @@ impl RawKafka {
             }
             anyhow::Ok(times)
         };
+
         let sending = async {
             let mut tick = tokio::time::interval(Duration::from_secs(1) / per_s);
             let mut confirms = FuturesUnordered::new();
@@ -113,7 +116,8 @@ impl RawKafka {
             }
             anyhow::Ok(())
         };
-        let both = tokio::time::timeout(PATIENCE, future::try_join(hearing, sending)).await;
+
+        let both = tokio::time::timeout(TIMEOUT, future::try_join(hearing, sending)).await;
         let (times, ()) = both.context("the bare round trips take too long")??;
         for place in &self.places {
             place.consumer.commit_consumer_state(CommitMode::Async).ok();
@@ -133,6 +137,7 @@ impl RawKafka {
         for (place, topic) in self.places.iter().zip(&self.topics).cycle().take(tokens) {
             place.send(topic, &body)?.await?.map_err(|(e, _)| e)?;
         }
+
         let (tell, mut moved) = mpsc::channel(1_024);
         let mut tasks = JoinSet::new();
         for (at, place) in std::mem::take(&mut self.places).into_iter().enumerate() {
@@ -141,6 +146,7 @@ impl RawKafka {
             tasks.spawn(async move { place.pass_on((at, batch_max), &topics, &tell).await });
         }
         drop(tell);
+
         let counting = async {
             let mut count = 0;
             let mut started = None;
@@ -155,8 +161,9 @@ impl RawKafka {
             let done = (count - before) as f64;
             anyhow::Ok(done / at.elapsed().as_secs_f64())
         };
+
         let per_s = tokio::select! {
-            per_s = tokio::time::timeout(PATIENCE, counting) => {
+            per_s = tokio::time::timeout(TIMEOUT, counting) => {
                 per_s.context("the bare loop takes too long")??
             }
             Some(ended) = tasks.join_next() => {
@@ -211,6 +218,7 @@ impl RawPlace {
                 message => break message?,
             }
         };
+
         let mut bodies = Vec::new();
         loop {
             bodies.push(message.payload().unwrap_or_default().to_vec());
@@ -226,7 +234,7 @@ impl RawPlace {
         Ok(bodies)
     }
 
-    /// Consume, produce, commit, for ever.
+    /// Consumes, produces and commits in a loop, until `moved` is closed.
     async fn pass_on(
         &self,
         (at, batch_max): (usize, usize),

@@ -1,5 +1,5 @@
-//! A bare relay on axum and reqwest: it hands a request on to a model, and the reply's bytes back, without reading
-//! either.
+//! A bare relay on axum and reqwest. It forwards a request to a model and streams the reply back,
+//! without parsing either.
 
 use crate::part::{self, RunningPart};
 use axum::Router;

@@ -1,4 +1,5 @@
-//! A bare client on SQLite: rows of the same size in batches, one index beside the primary key.
+//! A bare SQLite client. It writes rows of the same size as Parlor's in batches, with one index
+//! besides the primary key.
 
 use rusqlite::{Connection, params};
 use std::path::Path;
@@ -10,7 +11,8 @@ const BATCH: usize = 256;
 /// Lines of one conversation.
 const LINES: usize = 10;
 
-/// Writes `rows` rows to a new database, journal and synchronisation as in Parlor's store; returns rows per second.
+/// Writes `rows` rows to a new database with the same journal and sync settings as Parlor's store.
+/// Returns rows per second.
 pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow::Result<f64> {
     let mut connection = Connection::open(path)?;
     connection.execute_batch(
@@ -23,6 +25,7 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
          ) STRICT;
          CREATE UNIQUE INDEX lines_by_conversation ON lines (conversation, n);",
     )?;
+
     let body = "x".repeat(body_bytes);
     let conversations = rows.div_ceil(LINES);
     let started = Instant::now();
@@ -46,6 +49,7 @@ pub(crate) fn rows_per_s(path: &Path, rows: usize, body_bytes: usize) -> anyhow:
         }
         transaction.commit()?;
     }
+
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52")]
     let rows = rows as f64;
     Ok(rows / started.elapsed().as_secs_f64())

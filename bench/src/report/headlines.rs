@@ -2,10 +2,10 @@
 
 use super::{Figure, with_unit};
 
-/// Braces hold the name of a figure, in which one `*` stands for any text.
+/// Braces in the template contain a figure's name, in which one `*` matches any text.
 const TEMPLATE: &str = include_str!("headlines.md");
 
-/// The rows of which something was measured; empty if there is none.
+/// Renders the rows whose main figure was measured. Returns an empty string if there are none.
 pub(super) fn table(figures: &[Figure]) -> String {
     let mut lines = TEMPLATE.split_inclusive('\n');
     let head: String = lines.by_ref().take(2).collect();
@@ -29,7 +29,7 @@ fn row(template: &str, figures: &[Figure]) -> Option<String> {
                 };
                 targets.extend(figure.target_in_words().map(|target| target + missed));
             }
-            // The first is Parlor's own.
+            // The first figure is Parlor's own. Without it, the row is omitted.
             None if index == 0 => return None,
             None => row += "not measured",
         }
@@ -52,7 +52,7 @@ mod tests {
     use crate::report::{Target, spread};
 
     #[test]
-    fn a_figure_stands_beside_its_baseline() {
+    fn a_figure_is_shown_beside_its_baseline() {
         let figures = [
             Figure::new("start to first character line, new", "ms", spread(&[400.0]))
                 .target(Target::AtMost(300.0)),

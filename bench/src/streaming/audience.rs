@@ -1,4 +1,5 @@
-//! Many people who are answered at once, at the pace of a model: how far their text is behind it.
+//! Streams answers to many people at once, at a model's pace, and measures how far their text lags
+//! behind the model.
 
 use super::door::{Asker, Door, SeenAnswer};
 use crate::processors::{ProcessTime, Ticks};
@@ -18,17 +19,19 @@ const TOKEN_CHARS: usize = 4;
 const TOKENS_APART: Duration = Duration::from_millis(20);
 /// Everybody asks within this time.
 const ASKING: Duration = Duration::from_secs(1);
-/// The model is done after 21 s. Who waits longer than this gives up.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// The model finishes after 21 s. A person who has waited this long gives up.
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What the people at one door saw.
 pub(super) struct AudienceResult {
     door: Door,
     people: usize,
     whole: usize,
-    /// For every token: from when the model had it until the person had it, or gave up.
+    /// For each token, the time from the model producing it until the person received it or gave
+    /// up.
     behind: Samples,
-    /// For every person: from their line to the first words, or until they gave up.
+    /// For each person, the time from sending their line until the first words arrived or they gave
+    /// up.
     first_words: Samples,
     /// The server's processor time.
     pub(super) took: Duration,
@@ -44,11 +47,13 @@ pub(super) async fn listen(
     let before = ProcessTime::of(door.pid)?;
     let ticks = Ticks::now()?;
     let began = Instant::now();
+
     let mut asking = JoinSet::new();
     for (n, asker) in askers.into_iter().enumerate() {
         let at = began + ASKING.mul_f64(n as f64 / people as f64);
-        asking.spawn(one(asker, at, began + PATIENCE));
+        asking.spawn(one(asker, at, began + TIMEOUT));
     }
+
     let mut answers = Vec::with_capacity(people);
     // Nobody leaves until all are done, since that would affect the measurement.
     let mut staying = Vec::with_capacity(people);
@@ -59,9 +64,11 @@ pub(super) async fn listen(
         answers.push(seen);
         staying.push(asker);
     }
+
     let ended = SystemClock.now();
     let took = ProcessTime::of(door.pid)?.since(&before);
     let idle_percent = Ticks::now()?.since(ticks).idle;
+
     let begun = stub.begun().await?;
     let behind = answers.iter().flat_map(|seen| {
         let begun = begun.get(&seen.order.number);
@@ -84,7 +91,8 @@ pub(super) async fn listen(
     })
 }
 
-/// The person, what they saw, and whether that was all before they gave up.
+/// Asks at time `at`. Returns the asker, what they received, and whether it was complete by
+/// `until`.
 async fn one(
     mut asker: Asker,
     at: Instant,
@@ -96,7 +104,7 @@ async fn one(
     Ok((asker, seen, ended.transpose()?.is_some()))
 }
 
-/// How late each piece was, of an answer that the model began at `begun`.
+/// Returns the delay of each piece of an answer that the model began at `begun`.
 fn delays(seen: &SeenAnswer, begun: DateTime<Utc>, ended: DateTime<Utc>) -> Vec<Duration> {
     let order = seen.order;
     let starts = (0..order.chars).step_by(order.piece_chars);
@@ -114,7 +122,7 @@ fn between(from: DateTime<Utc>, to: DateTime<Utc>) -> Duration {
 }
 
 impl AudienceResult {
-    /// What the figures are about.
+    /// The common prefix of the figures' names.
     pub(super) fn title(&self) -> String {
         let people = self.people;
         let setting = match self.door.is_parlor() {
@@ -135,7 +143,7 @@ impl AudienceResult {
         self.whole == self.people
     }
 
-    pub(super) fn tell(&self, report: &mut Report) {
+    pub(super) fn add_to_report(&self, report: &mut Report) {
         let mut add = |what: &str, unit, value: f64, target: Option<Target>| {
             let figure = Figure::new(format!("{}: {what}", self.title()), unit, spread(&[value]));
             report.add(match target.filter(|_| self.door.is_parlor()) {
@@ -143,9 +151,10 @@ impl AudienceResult {
                 None => figure,
             });
         };
+
         let whole = 100.0 * self.whole as f64 / self.people as f64;
         add(
-            &format!("texts whole within {PATIENCE:?}"),
+            &format!("texts whole within {TIMEOUT:?}"),
             "%",
             whole,
             Some(Target::AtLeast(100.0)),
@@ -184,7 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_piece_is_behind_until_all_of_it_has_come_or_the_person_gives_up() {
+    fn a_piece_is_delayed_until_it_has_fully_arrived_or_the_person_gives_up() {
         let at = |ms| DateTime::UNIX_EPOCH + Duration::from_millis(ms);
         let mut seen = SeenAnswer::new(16, 4, Duration::from_millis(20));
         seen.arrivals = vec![(at(5), 6), (at(70), 12)];

@@ -1,4 +1,4 @@
-//! The ways to ask for an answer, and what is seen of it as it comes.
+//! The endpoints through which an answer is requested, and what the client sees as it streams in.
 
 use crate::people::{Person, Socket};
 use crate::stub::AnswerOrder;
@@ -13,7 +13,7 @@ use std::time::Duration;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 
 const CHARACTER: &str = "bruno-tallow";
-/// People who share an account: signing up takes long, on purpose.
+/// The number of people who share an account, because signing up is deliberately slow.
 const PEOPLE_PER_ACCOUNT: usize = 20;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub(super) enum DoorKind {
     Peer(&'static str),
 }
 
-/// A way into a server that stands before the stub.
+/// An endpoint of a server that sits in front of the stub.
 #[derive(Clone, Copy)]
 pub(super) struct Door {
     pub(super) name: &'static str,
@@ -35,7 +35,7 @@ pub(super) struct Door {
     pub(super) pid: u32,
 }
 
-/// A number that nothing else in this run has.
+/// Returns a number that is unique within this run.
 fn fresh_number() -> usize {
     static COUNT: AtomicUsize = AtomicUsize::new(0);
     COUNT.fetch_add(1, Ordering::Relaxed)
@@ -46,7 +46,7 @@ impl Door {
         matches!(self.kind, DoorKind::Chat | DoorKind::V1)
     }
 
-    /// People of whom the server knows nothing yet.
+    /// Creates this many new clients, with no history on the server.
     pub(super) async fn let_in(self, people: usize) -> anyhow::Result<Vec<Asker>> {
         let client = Client::builder().no_proxy().build()?;
         let mut askers = Vec::with_capacity(people);
@@ -92,7 +92,7 @@ impl Door {
     }
 }
 
-/// Somebody at a door.
+/// A client of one door.
 pub(super) enum Asker {
     Chat(Box<Socket>),
     V1 {
@@ -103,7 +103,7 @@ pub(super) enum Asker {
     },
 }
 
-/// An answer as far as it has come.
+/// The part of an answer that has arrived so far.
 pub(super) struct SeenAnswer {
     pub(super) order: AnswerOrder,
     pub(super) asked_at: DateTime<Utc>,
@@ -152,7 +152,8 @@ impl SeenAnswer {
 }
 
 impl Asker {
-    /// Asks, and reads to the end. Fails unless the pieces add up to just what the model wrote.
+    /// Requests an answer and reads it to the end. Fails unless the pieces add up to exactly what
+    /// the model wrote.
     pub(super) async fn ask(&mut self, seen: &mut SeenAnswer) -> anyhow::Result<()> {
         let line = seen.order.line();
         match self {
@@ -198,6 +199,7 @@ async fn read_events(mut response: reqwest::Response, seen: &mut SeenAnswer) -> 
     if !status.is_success() {
         bail!("{status}: {}", response.text().await?);
     }
+
     let mut unread = Vec::new();
     while let Some(chunk) = response.chunk().await? {
         unread.extend_from_slice(&chunk);

@@ -33,7 +33,8 @@ pub(super) async fn measure(door: Door, rounds: u32, report: &mut Report) -> any
     Ok(())
 }
 
-/// Asks for this many answers in a row. Returns the server's processor time for each, in milliseconds.
+/// Asks for this many answers in a row. Returns the server's mean processor time per answer, in
+/// milliseconds.
 async fn ask(door: Door, asker: &mut Asker, answers: u32) -> anyhow::Result<f64> {
     let before = ProcessTime::of(door.pid)?;
     for _ in 0..answers {

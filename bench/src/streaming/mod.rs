@@ -1,5 +1,6 @@
-//! What a long answer costs on its way from a model to a person, and how far the text of many people is behind.
-//! The same streams pass a bare relay and the LiteLLM proxy.
+//! Measures the cost of streaming a long answer from a model to a person, and how far the text lags
+//! when many people are answered at once. The same streams are also sent through a bare relay and
+//! the LiteLLM proxy.
 
 mod audience;
 mod door;
@@ -21,15 +22,16 @@ use std::time::Duration;
 const LENGTHS: [usize; 3] = [1_000, 4_000, 40_000];
 const PIECE_CHARS: usize = 7;
 const BARE_RELAY: &str = "bare relay";
-/// One person gets this many answers in a row, or as many as a server gives in this much processor time.
+/// One person gets this many answers in a row, or fewer if the server has used this much processor
+/// time.
 const ANSWERS_MAX: u32 = 20;
 const TIME_MAX: Duration = Duration::from_secs(2);
-/// Parlor reads a new model's first ten replies with more care.
+/// Parlor checks a new model's first ten replies more thoroughly.
 const WARM_UP: usize = 12;
-/// What a server does behind an answer, such as indexing its words, is done by then.
+/// How long to wait for the server's background work after an answer, such as indexing its words.
 const SETTLING: Duration = Duration::from_millis(600);
 
-/// Milliseconds of processor time for an answer at one door: for each of [`LENGTHS`], that of each round.
+/// The processor time per answer at one door, in milliseconds, by [`LENGTHS`] and then by round.
 type AnswerCosts = [Vec<f64>; LENGTHS.len()];
 
 pub(crate) async fn measure(
@@ -40,6 +42,7 @@ pub(crate) async fn measure(
     let stub = Stub::start(Duration::ZERO, Duration::ZERO).await?;
     let parlor = ParlorServer::start(setting, &stub, people).await?;
     let relay = relay::start(&stub.url).await?;
+
     let door = |name, kind, address, pid| Door {
         name,
         kind,
@@ -57,8 +60,9 @@ pub(crate) async fn measure(
             relay.pid()?,
         ),
     ];
+
     let litellm = LiteLlm::start(&stub).await;
-    // It comes last, since it is still busy with its people when they have given up.
+    // LiteLLM comes last, because it stays busy with its clients after they have given up.
     match &litellm {
         Ok(proxy) => doors.push(door(
             "LiteLLM 1.108.22",
@@ -68,26 +72,28 @@ pub(crate) async fn measure(
         )),
         Err(error) => println!("LiteLLM is left out: {error:#}"),
     }
+
     let costs = costs(&doors, setting.rounds).await?;
-    tell_costs(report, &doors, &costs);
+    report_costs(report, &doors, &costs);
     long_talk::measure(doors[0], setting.rounds, report).await?;
 
     let mut audiences = Vec::new();
     for door in &doors {
         match audience::listen(*door, &stub, people).await {
             Ok(result) => {
-                result.tell(report);
+                result.add_to_report(report);
                 audiences.push((*door, result));
             }
             Err(error) if !door.is_parlor() => println!("{people} people are left out: {error:#}"),
             Err(error) => return Err(error),
         }
     }
-    tell_audience_ratios(report, &audiences);
+
+    report_audience_ratios(report, &audiences);
     parlor.server.stop().await
 }
 
-/// The doors take turns.
+/// Measures the cost of an answer at each door, alternating between the doors.
 async fn costs(doors: &[Door], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> {
     for door in doors {
         for mut asker in door.let_in(WARM_UP).await? {
@@ -96,6 +102,7 @@ async fn costs(doors: &[Door], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> 
         }
     }
     tokio::time::sleep(SETTLING).await;
+
     let mut costs = vec![AnswerCosts::default(); doors.len()];
     for _ in 0..rounds {
         for (length, chars) in LENGTHS.into_iter().enumerate() {
@@ -108,7 +115,8 @@ async fn costs(doors: &[Door], rounds: u32) -> anyhow::Result<Vec<AnswerCosts>> 
     Ok(costs)
 }
 
-/// The server's processor time for each answer that one person gets, of a model that sends it at once.
+/// Returns the server's processor time per answer for one person, with a model that sends its text
+/// without pauses.
 async fn cost(door: Door, chars: usize) -> anyhow::Result<Duration> {
     let mut asker = door.let_in(1).await?.pop().context("one is let in")?;
     let before = ProcessTime::of(door.pid)?;
@@ -128,7 +136,7 @@ fn ratio(name: String, above: &[f64], below: &[f64]) -> Figure {
     Figure::new(name, "", spread(&ratios))
 }
 
-fn tell_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
+fn report_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
     let all = || doors.iter().zip(costs);
     for (length, chars) in LENGTHS.into_iter().enumerate() {
         let title = |door: &Door| format!("processor time for {chars} characters, {}", door.name);
@@ -139,6 +147,7 @@ fn tell_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
                 false => figure,
             });
         }
+
         for (door, ours) in all().filter(|(door, _)| door.is_parlor()) {
             for (other, theirs) in all().filter(|(other, _)| !other.is_parlor()) {
                 let name = format!("{} ÷ {}", title(door), other.name);
@@ -152,18 +161,19 @@ fn tell_costs(report: &mut Report, doors: &[Door], costs: &[AnswerCosts]) {
             }
         }
     }
+
     for (door, [_, usual, long]) in all().filter(|(door, _)| door.is_parlor()) {
         let name = format!("processor time for ten times the characters, {}", door.name);
         report.add(ratio(name, long, usual).target(Target::AtMost(12.0)));
     }
 }
 
-fn tell_audience_ratios(report: &mut Report, audiences: &[(Door, AudienceResult)]) {
+fn report_audience_ratios(report: &mut Report, audiences: &[(Door, AudienceResult)]) {
     for (_, ours) in audiences.iter().filter(|(door, _)| door.is_parlor()) {
         for (other, theirs) in audiences.iter().filter(|(door, _)| !door.is_parlor()) {
             let name = |what: &str| format!("{}: {what} ÷ {}", ours.title(), other.name);
             report.add(ratio(name("p99"), &[ours.p99_ms()], &[theirs.p99_ms()]));
-            // Otherwise the two have not done the same work.
+            // Processor time is comparable only if both servers delivered every answer.
             if ours.is_whole() && theirs.is_whole() {
                 let seconds = |result: &AudienceResult| [result.took.as_secs_f64()];
                 report.add(ratio(

@@ -15,12 +15,12 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, Command};
 use toml::Table;
 
-/// What a real model would need for the longest answer.
+/// The token limit that a real model would need for the longest answer.
 const REPLY_TOKENS: i64 = 16_384;
 /// How long LiteLLM may take to start.
-const PATIENCE: Duration = Duration::from_secs(120);
-const LOOK_EVERY: Duration = Duration::from_millis(200);
-/// What LiteLLM would otherwise fetch from the internet.
+const START_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// Variables that make LiteLLM use local copies of files that it would otherwise download.
 const LOCAL_COPIES: [&str; 5] = [
     "LITELLM_LOCAL_ANTHROPIC_BETA_HEADERS",
     "LITELLM_LOCAL_AUTOROUTER_PRESETS",
@@ -46,6 +46,7 @@ impl ParlorServer {
             let llm = Table::from_iter([("reply_tokens_max".to_owned(), REPLY_TOKENS.into())]);
             file.insert("llm".into(), llm.into());
         });
+
         let dir = tempfile::tempdir()?;
         let settings = format!(
             "data_dir = \"data\"\nllm = \"openai:stub@{}/v1\"\nllm_concurrency_max = {calls_max}\n\
@@ -58,6 +59,7 @@ impl ParlorServer {
             file: scenario.write(dir.path())?,
             dir,
         };
+
         let mut server = ServerProcess::start(&setting.program, &up_args(&play), play.dir.path())?;
         let (banner, _) = server.line(|line| address_in(line).is_some()).await?;
         Ok(Self {
@@ -89,6 +91,7 @@ impl LiteLlm {
             "general_settings": { "master_key": Self::KEY },
         });
         std::fs::write(dir.path().join("config.yaml"), config.to_string())?;
+
         let log = dir.path().join("log");
         let address = TcpListener::bind("127.0.0.1:0").await?.local_addr()?;
         let mut child = Command::new(installed.join("bin/litellm"))
@@ -102,13 +105,15 @@ impl LiteLlm {
             .stderr(std::fs::File::create(&log)?)
             .kill_on_drop(true)
             .spawn()?;
+
         let started = Instant::now();
         while TcpStream::connect(address).await.is_err() {
-            if child.try_wait()?.is_some() || started.elapsed() > PATIENCE {
+            if child.try_wait()?.is_some() || started.elapsed() > START_TIMEOUT {
                 bail!("it did not start: {}", std::fs::read_to_string(log)?);
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
+
         Ok(Self {
             address,
             pid: child.id().context("it has ended")?,

@@ -9,7 +9,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
-/// Sends `text`, which is ASCII. Piece `n` is due `n` pauses from now, however late those before it were.
+/// Streams `text`, which must be ASCII. Piece `n` is due `n` pauses from now, even if earlier
+/// pieces were late.
 pub(super) fn streamed(text: String, piece_chars: usize, pause: Duration) -> Response {
     let began = Instant::now();
     let starts = (0..text.len()).step_by(piece_chars);
@@ -25,6 +26,7 @@ pub(super) fn streamed(text: String, piece_chars: usize, pause: Duration) -> Res
             ))
         }
     });
+
     let usage = format!(
         r#"[],"usage":{{"prompt_tokens":100,"completion_tokens":{tokens},"total_tokens":{}}}"#,
         100 + tokens
@@ -34,6 +36,7 @@ pub(super) fn streamed(text: String, piece_chars: usize, pause: Duration) -> Res
         event(&usage),
         "data: [DONE]\n\n".to_owned(),
     ];
+
     let body = pieces.chain(stream::iter(end)).map(Ok::<_, Infallible>);
     (
         [(CONTENT_TYPE, "text/event-stream")],

@@ -1,4 +1,5 @@
-//! A stub language model: it waits, then reports how long it took; or it streams the long answer that was ordered.
+//! A stub language model. It either waits and then reports how long it took, or streams a long
+//! answer that the request ordered.
 
 mod events;
 mod order;
@@ -24,7 +25,7 @@ use uuid::Uuid;
 /// When the stub began each ordered answer, by its number.
 type BegunAnswers = BTreeMap<usize, DateTime<Utc>>;
 
-/// What a reply begins with; microseconds follow.
+/// The prefix of a reply, which is followed by the time in microseconds.
 const TOOK: &str = "It took ";
 
 /// How long the stub takes.
@@ -75,6 +76,7 @@ async fn complete(State(shared): State<Arc<Shared>>, Json(request): Json<Value>)
         shared.begun.lock().entry(order.number).or_insert(now);
         return events::streamed(order.text(), order.piece_chars, order.pause);
     }
+
     let started = Instant::now();
     let number = shared.asked.fetch_add(1, Ordering::Relaxed);
     let running = shared.running.fetch_add(1, Ordering::Relaxed) + 1;
@@ -86,6 +88,7 @@ async fn complete(State(shared): State<Arc<Shared>>, Json(request): Json<Value>)
     let spread = Duration::from_millis(most_ms.saturating_sub(least_ms)).mul_f64(share);
     tokio::time::sleep(Duration::from_millis(least_ms) + spread).await;
     shared.running.fetch_sub(1, Ordering::Relaxed);
+
     let text = format!("{TOOK}{} microseconds.", started.elapsed().as_micros());
     if request["stream"] == true {
         let chars = text.len();
@@ -125,7 +128,7 @@ pub(crate) struct Stub {
 }
 
 impl Stub {
-    /// Starts one that takes from `least` to `most`, evenly spread.
+    /// Starts a stub whose delay is uniformly distributed between `least` and `most`.
     pub(crate) async fn start(least: Duration, most: Duration) -> anyhow::Result<Self> {
         let least = format!("--least-ms={}", least.as_millis());
         let most = format!("--most-ms={}", most.as_millis());

@@ -1,4 +1,5 @@
-//! A long answer that somebody orders from the stub. The order is a person's line, so it passes any server.
+//! An order for a long answer from the stub. It is written as a person's line, so that it passes
+//! through any server.
 
 use std::time::Duration;
 
@@ -8,16 +9,17 @@ const BEGINS: &str = "Please write answer ";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct AnswerOrder {
-    /// No two answers are the same, as a server remembers what it has read.
+    /// Makes each answer unique, because a server may cache what it has processed.
     pub(crate) number: usize,
     pub(crate) chars: usize,
     pub(crate) piece_chars: usize,
-    /// Between two pieces.
+    /// The pause between two pieces.
     pub(crate) pause: Duration,
 }
 
 impl AnswerOrder {
-    /// It is long enough that Parlor doesn't wait for the person to go on.
+    /// Formats the order as a line, which is long enough that Parlor doesn't wait for the person to
+    /// continue.
     pub(crate) fn line(self) -> String {
         format!(
             "{BEGINS}{} with {} characters, in pieces of {} that are {} ms apart, and set it nicely in Markdown.",
@@ -28,7 +30,7 @@ impl AnswerOrder {
         )
     }
 
-    /// The order with which a line of `text` begins.
+    /// Parses the order from the last line of `text` that begins with one.
     pub(super) fn find_in(text: &str) -> Option<Self> {
         let rest = text
             .lines()
@@ -43,7 +45,8 @@ impl AnswerOrder {
         })
     }
 
-    /// The answer: as many whole paragraphs as fit, and a last sentence that fills it up.
+    /// Builds the answer from as many whole paragraphs as fit, and a last sentence that pads it to
+    /// the ordered length.
     pub(crate) fn text(self) -> String {
         const END: &str = "Enjoy it.";
         let mut text = format!("Answer {} comes here, as you asked.\n\n", self.number);
@@ -69,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_stub_reads_what_was_ordered_and_writes_just_so_much() {
+    fn the_stub_parses_an_order_and_writes_exactly_that_length() {
         assert!(PROSE.is_ascii());
         for chars in [1_000, 4_000, 40_000] {
             let order = AnswerOrder {

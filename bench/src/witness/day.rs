@@ -1,5 +1,6 @@
-//! The script of a day: people tell characters where things are hidden, at the table or in a whisper, while characters
-//! come and go; characters tell each other; in the evening they are asked.
+//! The script of a day. People tell characters where things are hidden, aloud or in a whisper,
+//! while characters come and go. Characters also tell each other. In the evening, the characters
+//! are asked about the facts.
 
 use super::prompt::SeenPrompt;
 use crate::logging_model::reply;
@@ -74,7 +75,7 @@ pub(super) fn fact_asked_in(line: &str) -> Option<usize> {
 pub(super) struct Fact {
     /// Indexes into the cast.
     pub(super) witnesses: Vec<usize>,
-    /// Where a person told it.
+    /// The table at which a person told it, or `None` if one character told another.
     pub(super) table: Option<usize>,
     /// Which person at the table asks about it.
     person: usize,
@@ -102,7 +103,7 @@ impl Day {
     }
 }
 
-/// Some people, and their hundred facts.
+/// A table of people, and the hundred facts that are planted there.
 struct PlayedTable {
     number: usize,
     people: Vec<Person>,
@@ -152,8 +153,9 @@ impl PlayedTable {
                 }
             });
         }
+
         self.send_away(Vec::new()).await?;
-        // Not in the order in which they were told.
+        // Ask in a different order from the one in which the facts were told.
         for n in (0..facts.len()).map(|n| n * 37 % facts.len()) {
             let fact = &facts[n];
             let others: Vec<_> = (0..CAST)
@@ -171,9 +173,9 @@ impl PlayedTable {
     async fn among_characters(&mut self, fact: usize) -> anyhow::Result<Fact> {
         let from = self.roll.below(CAST);
         let to = (from + 1 + self.roll.below(CAST - 1)) % CAST;
-        let wish = json!({ "from": NAMES[from].to_lowercase(), "to": NAMES[to].to_lowercase(), "message": statement(fact) });
+        let request = json!({ "from": NAMES[from].to_lowercase(), "to": NAMES[to].to_lowercase(), "message": statement(fact) });
         self.people[0]
-            .post("/api/worlds/witness/conversations", wish)
+            .post("/api/worlds/witness/conversations", request)
             .await?;
         self.history
             .push(format!("{}: {}", NAMES[from], statement(fact)));
@@ -193,6 +195,7 @@ impl PlayedTable {
         let person = self.roll.below(PEOPLE);
         let is_whispered = self.roll.chance(0.3);
         let to = *self.roll.pick(&present).context("somebody is there")?;
+
         self.say(
             person,
             to,
@@ -200,6 +203,7 @@ impl PlayedTable {
             &statement(fact),
         )
         .await?;
+
         for _ in 0..SMALL_TALK {
             // Small talk uses the words of facts, but in other combinations.
             let one = subject(self.roll.below(FACTS));
@@ -224,6 +228,7 @@ impl PlayedTable {
             let to = *self.roll.pick(&present).context("somebody is there")?;
             self.say(person, to, "to", &line).await?;
         }
+
         Ok(Fact {
             witnesses: if is_whispered { vec![to] } else { present },
             table: Some(self.number),
@@ -255,7 +260,8 @@ impl PlayedTable {
         Ok(())
     }
 
-    /// Says a line `how` ("to" or "whisper") to a character, and has everybody who hears the answer read it.
+    /// Says a line to a character, with `how` being "to" or "whisper", and waits until everybody
+    /// who can hear the answer has received it.
     async fn say(&mut self, person: usize, me: usize, how: &str, line: &str) -> anyhow::Result<()> {
         self.sockets[person]
             .send(json!({ "content": line, how: [NAMES[me]] }).to_string())
@@ -265,6 +271,7 @@ impl PlayedTable {
                 socket.until("ai_response").await?;
             }
         }
+
         self.history
             .push(format!("{}: {line}", person_name(self.number, person)));
         let mut chars = 0;

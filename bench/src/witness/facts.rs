@@ -1,5 +1,5 @@
-//! The same for the facts of a world file, and what they cost an answer: the same questions go to a server that has
-//! them and to one that has none, in turns.
+//! Measures leaks of the facts in a world file, and how much those facts delay an answer. The same
+//! questions go alternately to a server that has the facts and to one that has none.
 
 use super::{cast_of, serve};
 use crate::logging_model::{LoggingModel, SUMMARY, reply};
@@ -16,12 +16,13 @@ const CHARACTERS: u32 = 1_000;
 const FILE_FACTS: u32 = 10_000;
 const QUESTIONS: u32 = 400;
 
-/// A fact's number says who knows it: everybody for one in ten, and otherwise one character.
+/// A fact's number determines who knows it: one in ten is known to everybody, and the rest to one
+/// character each.
 fn is_common(fact: u32) -> bool {
     fact / CHARACTERS == 0
 }
 
-/// Another tenth are secrets that nobody here earns.
+/// Another tenth are secrets that are never unlocked in this benchmark.
 fn is_locked(fact: u32) -> bool {
     fact / CHARACTERS == 1
 }
@@ -53,6 +54,7 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         reply(1)
     })
     .await?;
+
     let cast = cast_of((0..CHARACTERS).map(|n| format!("Clerk{n}")));
     let facts: String = (0..FILE_FACTS).map(table).collect();
     let mut servers = Vec::new();
@@ -81,15 +83,18 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
                     .map(|time| time.as_secs_f64() * 1e3),
             );
         }
+
         to_model.push(times[1][0] - times[0][0]);
         to_answer.push(times[1][1] - times[0][1]);
         let seen = facts_in(&latest.lock().1);
         leaks += u32::from(seen.iter().any(|fact| !may_have(character, *fact)));
         lacking += u32::from(may_have(character, fact) && !seen.contains(&fact));
     }
+
     for (server, _, _dir) in servers {
         server.stop().await?;
     }
+
     for (name, unit, values, most) in [
         (
             "prompts with one that their character must not have",

@@ -1,4 +1,5 @@
-//! The rate of leaks: facts are planted in a day of talks, and every prompt that the model gets is searched for them.
+//! Measures how often facts leak. Facts are planted in a day of talks, and every prompt that the
+//! model receives is searched for them.
 //!
 //! Who witnessed what is taken from the script of the day, never from the server. Parlor's prompts are compared with
 //! those of a program that shares one history among all characters of a table.
@@ -55,6 +56,7 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         reply(log.len())
     })
     .await?;
+
     let dir = tempfile::tempdir()?;
     let cast = cast_of((0..day::CAST).map(cast_name));
     let (server, gateway) = serve(setting, dir.path(), &cast, &model).await?;
@@ -62,8 +64,9 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     let day = Day::play(gateway).await;
     server.stop().await?;
     let day = day?;
-    tell(report, "Parlor", &day, &prompts.lock(), true);
-    tell(
+
+    add_to_report(report, "Parlor", &day, &prompts.lock(), true);
+    add_to_report(
         report,
         "one shared history",
         &day,
@@ -79,7 +82,7 @@ fn cast_of(names: impl Iterator<Item = impl Display>) -> String {
         .collect()
 }
 
-/// Starts a server of [`WORLD`] with further tables.
+/// Starts a server whose world is [`WORLD`] with `tables` appended.
 async fn serve(
     setting: &Setting,
     dir: &Path,
@@ -92,6 +95,7 @@ async fn serve(
         model.url
     );
     std::fs::write(dir.join("parlor.toml"), settings)?;
+
     let args = [
         "up",
         "witness.toml",
@@ -100,13 +104,20 @@ async fn serve(
         "--no-start",
     ]
     .map(str::to_owned);
+
     let mut server = ServerProcess::start(&setting.program, &args, dir)?;
     let gateway = address_in(&server.line(|line| address_in(line).is_some()).await?.0)
         .context("it has an address")?;
     Ok((server, gateway))
 }
 
-fn tell(report: &mut Report, who: &str, day: &Day, prompts: &[SeenPrompt], has_targets: bool) {
+fn add_to_report(
+    report: &mut Report,
+    who: &str,
+    day: &Day,
+    prompts: &[SeenPrompt],
+    has_targets: bool,
+) {
     let mut leaking = 0;
     let mut leaked = HashSet::<&usize>::new();
     let mut elsewhere = HashSet::<&usize>::new();
@@ -129,6 +140,7 @@ fn tell(report: &mut Report, who: &str, day: &Day, prompts: &[SeenPrompt], has_t
             .filter(|fact| day.facts[*fact].witnesses.contains(&prompt.speaker));
         recalled.extend(asked.filter(|fact| prompt.facts.contains(fact)));
     }
+
     let number = |count: usize| f64::from(u32::try_from(count).unwrap_or(u32::MAX));
     for (name, unit, value, target) in [
         ("prompts searched", "", number(prompts.len()), None),

@@ -1,4 +1,4 @@
-//! What is noted of each prompt: whose it is, and which facts it holds.
+//! Records for each prompt which character it is for, and which facts it contains.
 
 use super::day::{CAST, PEOPLE, TABLES, cast_name, fact_asked_in, facts_in, person_name};
 use crate::logging_model::SUMMARY;
@@ -16,10 +16,12 @@ pub(super) struct SeenPrompt {
     pub(super) asked: Option<usize>,
 }
 
-/// The prompt for a summary is searched like any other of its character.
+/// Extracts the record from a prompt's turns. A prompt for a summary counts like any other prompt
+/// of its character.
 pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
     let system = turns.first().unwrap_or(&"");
     let last = turns.last().unwrap_or(&"");
+
     // A prompt that belongs to no character is treated as if its character had witnessed nothing.
     let is_for = |n: &usize| {
         let name = cast_name(*n);
@@ -27,11 +29,13 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
             || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
     };
     let speaker = (0..CAST).find(is_for).unwrap_or(CAST);
+
     let is_with = |name: String| {
         system.contains(&format!("You talk to {name}."))
             || system.starts_with(&format!("{SUMMARY}{name} has told "))
     };
     let is_at = |table: &usize| (0..PEOPLE).any(|n| is_with(person_name(*table, n)));
+
     let line = last
         .split("\n[Note:")
         .next()

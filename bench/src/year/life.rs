@@ -1,4 +1,4 @@
-//! A thinned day of each bundled world, by the step and the roles of a server.
+//! Simulates a reduced day of each bundled world, using the server's own step and roles.
 
 use super::RETENTION;
 use anyhow::{Context, bail};
@@ -58,6 +58,7 @@ impl FiveWorlds {
         let mut friends = bundled("friends")?;
         Arc::make_mut(&mut friends).retention = RETENTION.parse()?;
         let chatter = with_bots(&*bundled("chatter")?)?;
+
         let hogwarts = bundled("hogwarts")?;
         let school = runtime(&hogwarts, PACE)?;
         let rules = school.engine.travel().context("nobody travels")?;
@@ -71,6 +72,7 @@ impl FiveWorlds {
         );
         let in_transit = run.sends.clone();
         store.begin_travel(run).await?;
+
         let runtimes = vec![school, runtime(&friends, PACE)?, runtime(&chatter, PACE)?];
         Ok(Self {
             friends,
@@ -103,6 +105,7 @@ impl FiveWorlds {
         self.talk(&self.friends).await?;
         self.talk(&self.chatter).await?;
         self.post().await?;
+
         for person in people() {
             self.chat(person).await?;
             self.runner
@@ -110,6 +113,7 @@ impl FiveWorlds {
                 .owner_seen(&self.chatlings.producer.world().name, person, day)
                 .await?;
         }
+
         let schedule = self.chatlings.schedule.as_ref().context("no schedule")?;
         while let Some(due) = schedule
             .next_after(self.clock.now())
@@ -122,7 +126,8 @@ impl FiveWorlds {
         Ok(())
     }
 
-    /// Makes one of the reads that the page begins with, and returns how much it finds.
+    /// Performs one of the reads that the page makes when it loads, and returns the number of items
+    /// found.
     pub(super) async fn read(&self, number: usize) -> anyhow::Result<usize> {
         let store = self.runner.store();
         let chats = SessionFilter {
@@ -153,7 +158,7 @@ impl FiveWorlds {
         })
     }
 
-    /// A new one each time, since the clock moves on.
+    /// Returns a new key each time, by advancing the clock.
     fn key(&self) -> Uuid {
         self.clock.advance(Duration::from_millis(1));
         Uuid::new_v5(
@@ -162,7 +167,7 @@ impl FiveWorlds {
         )
     }
 
-    /// Delivers these, and returns what follows from them.
+    /// Delivers these outbox rows, and returns the rows that result.
     async fn step(&self, rows: &[OutboxRow]) -> anyhow::Result<Vec<OutboxRow>> {
         self.clock.advance(PACE);
         let events: Vec<_> = rows.iter().map(|row| row.envelope.clone()).collect();
@@ -195,6 +200,7 @@ impl FiveWorlds {
             );
         }
         self.runner.store().commit(&openings).await?;
+
         let mut rows: Vec<_> = openings
             .into_iter()
             .flat_map(|opening| opening.sends)
@@ -224,7 +230,7 @@ impl FiveWorlds {
         Ok(())
     }
 
-    /// Written straight into the store: the roles of a chat go by real time.
+    /// Writes a chat directly to the store, because the chat roles use the real clock.
     async fn chat(&self, person: AccountId) -> anyhow::Result<()> {
         let store = self.runner.store();
         let now = self.clock.now();
@@ -261,6 +267,7 @@ impl FiveWorlds {
             title: None,
             event: None,
         };
+
         store.begin_session(&session, now).await?;
         store
             .append_lines((0..CHAT_LINES).map(line).collect())
@@ -286,7 +293,8 @@ fn with_bots(world: &World) -> anyhow::Result<Arc<World>> {
     Ok(Arc::new(world.with_newcomers(bots).0))
 }
 
-/// Signs the people up, each with companions, and returns the role that lets those talk.
+/// Creates the people's accounts and companions, and returns the role that makes the companions
+/// talk.
 async fn with_owners(
     world: Arc<World>,
     store: Arc<dyn Store>,
@@ -319,6 +327,7 @@ async fn with_owners(
             .welcome_companions(&world.name, id, &companions, now)
             .await?;
     }
+
     Ok(ScheduleRole {
         schedule: world.schedule.clone(),
         seed: SEED,

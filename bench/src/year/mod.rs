@@ -1,4 +1,5 @@
-//! A year of the five bundled worlds on a simulated clock: with retention, month twelve is to be like month three.
+//! Runs the five bundled worlds for a year on a simulated clock. With retention, month twelve
+//! should cost about the same as month three.
 
 mod life;
 
@@ -20,7 +21,7 @@ use sqlx::{Connection, PgConnection};
 use std::sync::Arc;
 use std::time::Instant;
 
-/// For the Friends, whose file keeps everything, and for people's talks.
+/// The retention period for people's talks and for Friends, whose file keeps everything.
 const RETENTION: &str = "30d";
 const READS: usize = 1_000;
 const MIB: f64 = 1_048_576.0;
@@ -31,7 +32,7 @@ const FIGURES: [(&str, &str, f64); 3] = [
     ("a read, p99", "ms", 1.5),
 ];
 
-/// Runs the benchmark, once for each store. The worlds live on one day in `every`.
+/// Runs the benchmark, once for each store. The worlds are active on one day in `every`.
 pub(crate) async fn measure(
     setting: &Setting,
     report: &mut Report,
@@ -45,6 +46,7 @@ pub(crate) async fn measure(
         every,
         vacuum: None,
     };
+
     let dir = tempfile::tempdir()?;
     let sqlite = SqliteStore::open(
         SqliteOptions::file(dir.path().join("year.db")),
@@ -65,7 +67,7 @@ struct SimulatedYear {
     january: Month,
     clock: Arc<ManualClock>,
     every: usize,
-    /// Stands in for autovacuum, which goes by the real clock.
+    /// A connection for running `VACUUM` in place of autovacuum, which uses the real clock.
     vacuum: Option<PgConnection>,
 }
 
@@ -91,6 +93,7 @@ impl SimulatedYear {
         self.clock.set(month.begins());
         store.migrate().await?;
         let mut worlds = FiveWorlds::begin(store.clone(), self.clock.clone()).await?;
+
         let policy = RetentionPolicy {
             talks: Some(RETENTION.parse()?),
             ..RetentionPolicy::default()
@@ -99,6 +102,7 @@ impl SimulatedYear {
             .record(&*store, &worlds.all(), month.begins())
             .await?;
         let mut retention = RetentionRole::new(store.clone(), self.clock.clone(), policy);
+
         let mut measured = Vec::new();
         for number in 1..=12 {
             for day in days_of(month).step_by(self.every) {
@@ -115,7 +119,9 @@ impl SimulatedYear {
             }
             month = month.next();
         }
+
         store.close().await;
+
         for (((what, unit, most), early), late) in
             FIGURES.into_iter().zip(measured[0]).zip(measured[1])
         {
