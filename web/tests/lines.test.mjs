@@ -59,7 +59,7 @@ test('an answer shows its actions, and can be regenerated, continued, edited, st
   await page.getByText('2 of 2').waitFor();
   await doWithLast(page, 'Continue');
   await lastIs(page, 'The kitchen is closed. But there is bread.');
-  await press(page, 'The answer before');
+  await press(page, 'The previous answer');
   await page.getByText('1 of 2').waitFor();
   assert.deepEqual(await faultsOf(page, 'line-tools'), []);
   await doWithLast(page, 'Edit');
@@ -178,7 +178,7 @@ test('a scripted fallback can be replaced, and check-ins end with one click', as
   await press(page, 'Memory and check-ins');
   await page.getByLabel('About what').fill('Ask about the bees');
   await press(page, 'Allow it');
-  await page.getByText('Their line will come').waitFor();
+  await page.getByText('They will write to you').waitFor();
   assert.deepEqual(await faultsOf(page, 'memory'), []);
   await page.reload();
   await press(page, 'End it');

@@ -161,7 +161,7 @@ test('watched conversations stay scripted, and are labelled so, until the operat
   await press(page, 'Done');
   await page.getByText('Scripted voices').waitFor();
 
-  await page.getByRole('switch', { name: 'Use the model among themselves' }).check();
+  await page.getByRole('switch', { name: 'Use the model between characters' }).check();
 
   await page.getByText('From now on: ollama:pebble').waitFor();
   await page.getByText('Scripted', { exact: true }).first().waitFor();

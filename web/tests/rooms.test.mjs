@@ -146,7 +146,7 @@ test('viewing a conversation opens no connection, and a guest who joins in gets 
   await page.getByText('with 9 lines left').waitFor();
   await press(page, 'Another answer');
   await page.getByText('2 of 2').waitFor();
-  await press(page, 'The answer before');
+  await press(page, 'The previous answer');
   await page.getByText('1 of 2').waitFor();
   const [address, before] = [page.url(), await lines(page)];
   await doWithLast(page, 'Branch off here');
@@ -165,7 +165,7 @@ test('a line links to who knows it and back, and bonds are shown as a graph and 
   await page.locator(`#m-${first.id}`).getByRole('button').click();
   await page.getByRole('link', { name: 'Who knows this?' }).click();
   await page.getByRole('region', { name: /^Who knows it/ }).getByRole('button', { name: new RegExp(`^${first.to[0]}`) }).click();
-  await page.getByRole('heading', { name: `How it came to ${first.to[0]}` }).waitFor();
+  await page.getByRole('heading', { name: `How it reached ${first.to[0]}` }).waitFor();
   assert.deepEqual(await faultsOf(page, 'knows'), []);
   await page.locator('.step a').last().click();
   await page.locator('li.line.marked').waitFor();

@@ -183,7 +183,7 @@ test('adding a second character turns a chat into a room in every tab, and a sea
   await press(page, 'What Ross remembers');
   await page.getByLabel('About what').fill('Ask about fossils');
   await press(page, 'Allow it');
-  await page.getByText('Their line will come').waitFor();
+  await page.getByText('They will write to you').waitFor();
   await page.reload();
   await press(page, 'What Ross remembers');
   assert.equal(await page.getByLabel('About what').inputValue(), 'Ask about fossils');

@@ -109,7 +109,7 @@ test('operations switch faults on and off, on a server that was started for them
   t.after(() => faulty.end());
   const page = await visit(browser, `${faulty.url}/ops`);
   const isReady = async () => (await fetch(`${faulty.url}/ready`)).ok;
-  await page.getByLabel('Each ends by itself after').selectOption('10m');
+  await page.getByLabel('Each fault ends automatically after').selectOption('10m');
   await page.getByRole('button', { name: /Switch on\sbroker-away/ }).click();
   await page.getByText(/on for (600|5\d\d) s/).waitFor();
   assert.equal(await isReady(), false);

@@ -157,7 +157,7 @@ describe('the legs of a hop', () => {
       'on the bus 120',
       'scene loaded 800',
       'decided 30',
-      'words found 5000',
+      'text generated 5000',
     ]);
     expect(legs(null)).toEqual([]);
   });

@@ -53,10 +53,10 @@
     Nobody here is a person.
     {#if world.model}
       A language model speaks for them ({world.model}). Lines that it fails to write are scripted.
-      {#if world.ownLife?.usesModel === false}So is what they say and do among themselves.{/if}
-      {#if world.ownLife?.scriptedWhenWatched}So are conversations that start because you are watching.{/if}
+      {#if world.ownLife?.usesModel === false}What they say and do among themselves is also scripted.{/if}
+      {#if world.ownLife?.scriptedWhenWatched}Conversations that start because you are watching are also scripted.{/if}
     {:else}
-      Their lines are put together from a script, without a language model: they keep their manner, and understand little.
+      Their lines are put together from a script, without a language model: they stay in character, but understand little.
     {/if}
   </p>
   {#if world.takesModel}<div class="model"><ConnectButton hasModel={world.model !== null} /></div>{/if}

@@ -82,7 +82,7 @@
 
 <div class="page">
   {#if stream?.error && posts === null}
-    <Notice level={1} urgent title="Nothing can be read here" text={stream.error} action="To the world" onaction={() => router.go(to.world(at))} />
+    <Notice level={1} urgent title="The posts can’t be shown" text={stream.error} action="To the world" onaction={() => router.go(to.world(at))} />
   {:else}
     {#if name === null}<TabHead {world} section="Posts" about="What they put up for everybody to read." />{/if}
     <div class="columns">

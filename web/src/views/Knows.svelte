@@ -23,7 +23,7 @@
   const { value: knowledge, failure } = $derived(answer);
 
   const outcome = $derived.by(() => {
-    if (!hasWords) return 'Type a word or two of something that was said. Gossip is followed in whatever words it was told.';
+    if (!hasWords) return 'Type a word or two of something that was said. Gossip is traced even if it was retold in other words.';
     if (knowledge === null) return 'Asking around …';
     if (knowledge.lines.length === 0) return 'Nobody knows it: no line has all of these words. Try fewer, or others.';
     const found = `${plural(knowledge.lines.length, 'line')}, known to ${knowledge.witnesses.length}.`;

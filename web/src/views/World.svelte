@@ -51,7 +51,7 @@
       <a class="button" href={to.people(world.name)}>See who lives here</a>
     </Notice>
   {:else}
-    <Notice level={1} title="What is said here is private" text={world.talk ? 'Each talk belongs to whoever had it. Yours are kept under Talks.' : 'They talk among themselves, and not for visitors.'}>
+    <Notice level={1} title="What is said here is private" text={world.talk ? 'Each talk belongs to whoever had it. Yours are kept under Talks.' : 'They talk among themselves, and visitors can’t listen.'}>
       {#if world.talk}<a class="button primary" href={to.talks()}>Your talks</a>{/if}
       <a class="button" href={to.people(world.name)}>See who lives here</a>
     </Notice>

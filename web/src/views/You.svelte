@@ -92,7 +92,7 @@
         <div class="head">
           <div>
             <h1 class="page-title" use:heading>You{me.address}</h1>
-            <p class="soft">You sign in as <bdi>{account.username}</bdi>. Nobody else is told.</p>
+            <p class="soft">You sign in as <bdi>{account.username}</bdi>. Nobody else sees your username.</p>
           </div>
           <button type="button" class="button" onclick={signOut}>Sign out</button>
           {#if failure}<p class="danger" role="alert">{failure}</p>{/if}

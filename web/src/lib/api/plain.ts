@@ -8,7 +8,7 @@ const FOR_OPERATORS = /[=`[\]]|--\w|\b(GET|POST|PUT|PATCH|DELETE) \/|\/api\/|Bea
 function byStatus(status: number): string {
   if (status === 401) return 'Sign in to see this.';
   if (status === 403) return 'This is not open to visitors.';
-  if (status === 404) return 'It is not here, or not any more.';
+  if (status === 404) return 'It doesn’t exist, or it was removed.';
   if (status === 429) return 'Too much is going on at once. Try again in a moment.';
   return status >= 500 ? 'The server has a problem. Try again in a moment.' : 'That is not possible here.';
 }

@@ -11,7 +11,7 @@ const NAMES = [
   ['waited', 'on the bus'],
   ['loaded', 'scene loaded'],
   ['decided', 'decided'],
-  ['spoke', 'words found'],
+  ['spoke', 'text generated'],
   ['committed', 'committed'],
 ] as const;
 

@@ -14,7 +14,7 @@
   <table>
     <caption>
       <h2>{plural(edges.length, 'bond')}, the strongest first</h2>
-      <p class="soft">Warmth is how pleasant the one’s words were, affinity how the two stood afterwards: both from −1 to +1. Warm and cool are measured against ordinary talk here.</p>
+      <p class="soft">Warmth is how pleasant the speaker’s words were. Affinity is how well the two got on afterwards. Both range from −1 to +1. “Warm” and “cool” are relative to ordinary talk in this world.</p>
     </caption>
     <thead>
       <tr><th scope="col">From</th><th scope="col">To</th><th scope="col" class="figure">Lines</th><th scope="col" class="figure">Warmth</th><th scope="col" class="figure">Affinity</th></tr>

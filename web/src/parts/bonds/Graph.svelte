@@ -41,7 +41,7 @@
 <figure>
   <div class="sheet-of-bonds" bind:clientWidth={w} bind:clientHeight={h}>
     {#if places}
-      <svg width={w} height={h} role="img" aria-label="Threads between those who speak to each other. The table has the same.">
+      <svg width={w} height={h} role="img" aria-label="A graph of who speaks to whom. The table contains the same data.">
         {#each drawn.edges.toReversed() as { from, to, lines, warmth, tone } (`${from}\n${to}`)}
           {@const [start, end] = [places.get(from), places.get(to)]}
           {#if start && end}
@@ -74,8 +74,8 @@
     {#each TONES as [tone, warmth] (tone)}
       <span class="key"><svg width="56" height="14" aria-hidden="true"><Thread path="M2 7H48" arrow="translate(48 7)" widthPx={3} {warmth} {tone} /></svg>{tone}</span>
     {/each}
-    <span>Thicker is more lines.</span>
-    {#if drawn.edges.length < edges.length}<span>Drawn: the strongest {drawn.edges.length} of {plural(edges.length, 'bond')}.</span>{/if}
+    <span>A thicker arrow means more lines.</span>
+    {#if drawn.edges.length < edges.length}<span>Showing the strongest {drawn.edges.length} of {plural(edges.length, 'bond')}.</span>{/if}
   </figcaption>
 </figure>
 

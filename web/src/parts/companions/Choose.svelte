@@ -24,7 +24,7 @@
 
 <form onsubmit={choose} aria-labelledby="choose-title">
   <h2 id="choose-title">{again ? 'Who moves in now?' : 'Who moves in first?'}</h2>
-  <p class="soft">Others come along. They talk while you are away, fall out, and make up.</p>
+  <p class="soft">Others move in with them. They talk while you are away, fall out, and make up.</p>
   <Starters world={owned.world} legend="Choose one" isRequired bind:chosen bind:name />
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <button type="submit" class="button primary" disabled={owned.settling}>{owned.settling ? 'Moving in …' : 'Let them move in'}</button>

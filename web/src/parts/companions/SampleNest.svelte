@@ -53,7 +53,7 @@
   {#snippet column()}
     <div class="sample">
       <div class="invitation">
-        <p>Yours talk while you are away, and only you hear them.</p>
+        <p>Your companions talk while you are away, and only you hear them.</p>
         <button type="button" class="button primary" onclick={() => (opened = 'new')}>Choose your first companion</button>
         <button type="button" class="button" onclick={() => (opened = 'known')}>Sign in</button>
       </div>

@@ -12,7 +12,7 @@
 {#if places > 0}
   <section class="team" aria-labelledby="team-title">
     <h2 id="team-title">Your team</h2>
-    <p class="soft small">They listen to each other, and fall out less. Choose up to {places} below.</p>
+    <p class="soft small">Team members listen to each other and fall out less. Choose up to {places} below.</p>
     <ul class="places">
       {#each owned.team as creature (creature.creatureId)}
         <li>

@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { plural } from '../../lib/format';
   import { treesOf, wayTo, type Knowledge, type Witness } from '../../lib/knows/trees';
   import Step from './Step.svelte';
   import Witnesses from './Witnesses.svelte';
@@ -29,9 +28,9 @@
   <Witnesses witnesses={knowledge.witnesses} {followed} onfollow={follow} />
   <section aria-labelledby="ways">
     <div class="head">
-      <h2 id="ways" tabindex="-1" bind:this={title}>{#if followed}How it came to <bdi>{followed.name}</bdi>{:else}How it got around{/if}</h2>
+      <h2 id="ways" tabindex="-1" bind:this={title}>{#if followed}How it reached <bdi>{followed.name}</bdi>{:else}How it got around{/if}</h2>
       {#if followed}
-        <button type="button" class="button small" onclick={() => follow(null)}>Show every way</button>
+        <button type="button" class="button small" onclick={() => follow(null)}>Show all paths</button>
       {:else if passedOn.length > 0 && passedOn.length < all.length}
         <label><input type="checkbox" bind:checked={onlyGossip} /> Only what was passed on ({passedOn.length} of {all.length})</label>
       {/if}
@@ -40,7 +39,7 @@
       {#each trees.slice(0, shown) as branch (branch.line.id)}<Step {branch} />{/each}
     </ol>
     {#if trees.length > shown}
-      <button type="button" class="button" onclick={() => (shown += PAGE)}>Show more of {plural(trees.length - shown, 'other')}</button>
+      <button type="button" class="button" onclick={() => (shown += PAGE)}>Show more ({trees.length - shown} left)</button>
     {/if}
   </section>
 </div>

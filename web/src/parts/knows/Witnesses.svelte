@@ -18,7 +18,7 @@
 
 <section aria-labelledby="witnesses">
   <h2 id="witnesses">Who knows it <span class="soft figure">{count(witnesses.length)}</span></h2>
-  <p class="soft small">The earliest first. Choose somebody to see how it came to them.</p>
+  <p class="soft small">The earliest first. Choose somebody to see how it reached them.</p>
   <ol class="witnesses">
     {#each witnesses.slice(0, shown) as witness (witness)}
       {@const [teller] = witness.heardFrom}

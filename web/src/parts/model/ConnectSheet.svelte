@@ -36,7 +36,7 @@
   const disconnect = (): Promise<unknown> => modelRequests.disconnect().then(show, (error) => (failure = reasonOf(error)));
 </script>
 
-<Sheet title="Connect a model" about="It speaks for the characters, with everybody on this server." {onclose}>
+<Sheet title="Connect a model" about="The model writes the characters’ answers for everybody on this server." {onclose}>
   <div class="parts">
     {#if status}
       <div class="now" class:speaks={status.current}>
@@ -44,22 +44,22 @@
           {status.current ? `${status.current.model} is connected` : 'The voices are scripted'}
         </h3>
         {#if status.connected}
-          <p>Characters answer you with it from now on, also after a restart.</p>
+          <p>Characters use it to answer you from now on, even after a restart.</p>
         {:else if status.current && !status.obstacle}
-          <p>It speaks because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
+          <p>It is used because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
         {/if}
         {#if status.current?.address}<p class="soft">At {status.current.address}</p>{/if}
         {#if scripted.length > 0}
           <p class="soft">
-            In {names(scripted)} the voices stay scripted: a character asks a model only if its world file gives it a dialect of
-            kind <code>llm</code>.
+            Characters in {names(scripted)} stay scripted. To make them use the model, give them a dialect of
+            kind <code>llm</code> in the world file.
           </p>
         {/if}
       </div>
       {#if lives.length > 0 && !isChoosing}
         <section aria-labelledby="own-life">
-          <h3 id="own-life">Use it among themselves, too</h3>
-          <p class="soft">Otherwise what characters say and do without you is scripted, and free. Travel goes on when nobody watches.</p>
+          <h3 id="own-life">Also use the model when characters talk to each other</h3>
+          <p class="soft">Otherwise, what characters say and do without you is scripted and costs nothing. Characters keep travelling even when nobody is watching.</p>
           {#each lives as { name, title, ownLife } (name)}<OwnLifeSwitch world={name} life={ownLife} label={title} />{/each}
         </section>
       {/if}

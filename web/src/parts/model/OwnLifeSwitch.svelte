@@ -10,7 +10,7 @@
   const meaning = $derived.by(() => {
     const rate = life.callsPerHour === null ? 'A call for each conversation' : `Up to ${life.callsPerHour.toLocaleString('en')} calls an hour`;
     const limit = life.callsPerDayMax === null ? 'no daily limit on calls' : `${life.callsPerDayMax.toLocaleString('en')} a day`;
-    return `${rate}, ${limit}.${life.scriptedWhenWatched ? ' Conversations that you or the server start use it already.' : ''}`;
+    return `${rate}, ${limit}.${life.scriptedWhenWatched ? ' Conversations that you or the server start already use the model.' : ''}`;
   });
 
   async function save(usesModel: boolean): Promise<void> {

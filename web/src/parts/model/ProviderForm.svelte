@@ -113,7 +113,7 @@
     <input id="model-address" class="field" inputmode="url" autocomplete="off" autocapitalize="off" spellcheck="false" required={provider.needsAddress} placeholder={provider.example ? `Such as ${provider.example}` : 'Only if you go through a proxy'} bind:value={address} oninput={forgetAnswers} />
   </div>
   {#if variable}
-    <p class="soft hint">The key in {variable} is used: a variable wins over this page.</p>
+    <p class="soft hint">The key in {variable} is used, because an environment variable takes precedence over this page.</p>
   {:else}
     <div>
       <label class="label" for="model-key">API key</label>

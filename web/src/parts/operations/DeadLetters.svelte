@@ -65,7 +65,7 @@
   {#if letters === null}
     <p class="soft">{failure ? 'The list can’t be loaded.' : 'Asking …'}</p>
   {:else if letters.length === 0}
-    <p class="soft">None: every event could be carried out.</p>
+    <p class="soft">None. Every event was processed.</p>
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="wide" tabindex="0" role="group" aria-label="Table of dead letters">

@@ -44,7 +44,7 @@
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
     {#if mayOperate}
       <label>
-        Each ends by itself after
+        Each fault ends automatically after
         <select bind:value={lasts}>
           {#each Object.entries(TIMES) as [time, words] (time)}<option value={time}>{words}</option>{/each}
         </select>

@@ -33,7 +33,7 @@
       <Chart lines={[{ name: 'in', values: course.published }, { name: 'out', values: course.delivered }]} />
     </section>
     {#if inbox.consumers === 0}
-      <p class="none">Nobody listens here: messages wait until a consumer comes.</p>
+      <p class="none">This inbox has no consumer. Messages wait until one connects.</p>
     {/if}
     {#if inbox.character}
       <p><a class="button small" href={to.conversationsOf(inbox.world, inbox.character)} onclick={onclose}>Conversations of {inbox.character}</a></p>

@@ -87,7 +87,7 @@
       </table>
     </div>
     {#if more}
-      <p class="soft hint">The deepest {rows.length} of the first {plural(list.length, 'inbox', 'inboxes')}; others are found by their names.</p>
+      <p class="soft hint">The deepest {rows.length} of the first {plural(list.length, 'inbox', 'inboxes')}. Search by name to find the others.</p>
     {:else if list.length > rows.length}
       <p class="soft hint">The deepest {rows.length} of {plural(list.length, 'inbox', 'inboxes')}.</p>
     {/if}

@@ -31,7 +31,7 @@
     <p class="soft">{failure ?? 'Asking …'}</p>
   {:else}
     <p>
-      It takes {size(report.bytes)}.
+      It uses {size(report.bytes)}.
       {#if report.bytesPerDay === null}
         Its growth will be known in a minute.
       {:else if report.bytesPerDay > 0}

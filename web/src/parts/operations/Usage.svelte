@@ -95,7 +95,7 @@
       </dl>
     {/if}
     {#if budgets.length > 0}
-      <h3>Left of today’s budgets</h3>
+      <h3>Remaining in today’s budgets</h3>
       <table>
         <thead><tr><th scope="col">World</th><th scope="col" class="num">Calls</th><th scope="col" class="num">Tokens</th></tr></thead>
         <tbody>

@@ -147,9 +147,9 @@
   <p class="soft waiting" role="status">Asking …</p>
 {:else if page.items.length === 0}
   {#if narrowed}
-    <Notice title="No matches" text="No conversation has what you asked for." action="Show all" onaction={() => { typed = ''; router.ask(kept()); }} />
+    <Notice title="No matches" text="No conversation matches your search." action="Show all" onaction={() => { typed = ''; router.ask(kept()); }} />
   {:else}
-    <Notice title="Nobody has talked yet" text="Look in, and what is said there is kept here." action="Look in" onaction={() => router.go(world === null ? to.home() : to.world(world))} />
+    <Notice title="Nobody has talked yet" text="Look in on a world, and its conversations will be listed here." action="Look in" onaction={() => router.go(world === null ? to.home() : to.world(world))} />
   {/if}
 {:else}
   {#if page.what === 'list'}

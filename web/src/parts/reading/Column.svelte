@@ -69,7 +69,7 @@
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
   {#if world.mayOperate && world.ownLife?.canSwitch}
-    <div class="own-life"><OwnLifeSwitch world={world.name} life={world.ownLife} label="Use the model among themselves" /></div>
+    <div class="own-life"><OwnLifeSwitch world={world.name} life={world.ownLife} label="Use the model between characters" /></div>
   {/if}
   <!-- Shown below the lines but before them in tab order, since the lines may hold hundreds of links. -->
   <div class="foot">

@@ -44,7 +44,7 @@
 
   function allow(event: SubmitEvent): void {
     event.preventDefault();
-    void attempt(() => acquaintance.allow(reason, time, perWeek), 'Their line will come in your latest talk.');
+    void attempt(() => acquaintance.allow(reason, time, perWeek), 'They will write to you in your latest talk.');
   }
 
   // A character who is identified by a slug has an id only after the notebook has loaded.
@@ -77,7 +77,7 @@
       <div class="row">
         <button type="submit" class="button">{acquaintance.checkIn ? 'Change it' : 'Allow it'}</button>
         {#if acquaintance.checkIn}
-          <button type="button" class="button" onclick={() => attempt(() => acquaintance.endCheckIns(), `${name} waits for you from now on.`)}>End it</button>
+          <button type="button" class="button" onclick={() => attempt(() => acquaintance.endCheckIns(), `${name} will no longer write first.`)}>End it</button>
         {/if}
       </div>
       <p class="soft" role="status">{outcome?.failed ? '' : outcome?.text}</p>

@@ -62,7 +62,7 @@
     </button>
   </div>
   <p class="hint soft">
-    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and said when the server is back.{:else if goesOn}Enter in the empty box lets them go on.{:else}Enter sends, Shift+Enter starts a new line.{/if}
+    {#if unsent > 0}{unsent === 1 ? 'Your line is' : 'Your lines are'} kept here and will be sent when the server is back.{:else if goesOn}Press Enter in the empty box to let them continue.{:else}Enter sends, Shift+Enter starts a new line.{/if}
   </p>
 </form>
 

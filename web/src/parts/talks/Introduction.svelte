@@ -34,7 +34,7 @@
   <p class="soft note">
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
     {#if world?.model === null && !world.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}
-    {#if world && !world.takesModel}This world is made that way, whichever model is connected.{/if}
+    {#if world && !world.takesModel}This world is always scripted, even if a model is connected.{/if}
     {advice}
     {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
   </p>

@@ -22,7 +22,7 @@
 
   const who = $derived('with' in target && world ? casts.of(world.name)?.find(({ slug }) => slug === target.with) : undefined);
   const title = $derived('with' in target ? `Talk with ${who?.name ?? 'them'}` : 'Join in');
-  const lead = $derived(who?.about || ('with' in target ? 'Sit down with them.' : 'You get a chair at their table. They hear you by name, and may talk about you later.'));
+  const lead = $derived(who?.about || ('with' in target ? 'Sit down with them.' : 'You get a seat at their table. They will know your name, and may talk about you later.'));
   const mayEnter = $derived(world?.guests === true || (me.account !== null && !(me.isGuest && world)));
   const next = $derived.by(() => {
     if (isPassing(failure)) return { action: 'Try again', onaction: () => (failure = null) };

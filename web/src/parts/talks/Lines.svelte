@@ -140,7 +140,7 @@
   {@const { id } = wanted.line}
   <Confirm
     title="Delete this line?"
-    text="Its words go for good, here and in all branches of this talk, and from what characters remember. Answers that quote it stay, and if this talk is a branch, so does the original."
+    text="The line is permanently deleted from this talk, from all its branches, and from what characters remember. Answers that quote it are not deleted. If this talk is itself a branch, the line stays in the original talk."
     drop={async () => talk.command({ type: 'delete', line: id })}
     onclose={() => (wanted = null)}
   />

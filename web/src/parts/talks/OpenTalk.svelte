@@ -87,7 +87,7 @@
       {...toTalks}
     />
   {:else if found && talk?.ended === CLOSED.forbidden && me.isGuest}
-    <Notice level={1} title="{found.name} talks with those who have an account" text="Choose a username and a password. You keep your talks." action="Make an account" onaction={onkeep} />
+    <Notice level={1} title="{found.name} only talks with people who have an account" text="Choose a username and a password. You keep your talks." action="Make an account" onaction={onkeep} />
   {:else if found}
     <Notice
       level={1}
@@ -98,7 +98,7 @@
       onaction={() => router.go(to.chatWith(found.id))}
     />
   {:else}
-    <Notice level={1} urgent title="Nobody is here" text="The character is gone, or they are for somebody else alone." {...toTalks} />
+    <Notice level={1} urgent title="Nobody is here" text="The character is gone, or is private to somebody else." {...toTalks} />
   {/if}
 {:else if talk && company && (isReady || (talk instanceof ChatTalk && talk.state === 'lost'))}
   {#key talk}<Room {talk} {company} {onkeep} />{/key}

@@ -42,7 +42,7 @@
       <label class="label" for="talk-note">Author’s note</label>
       <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining. Keep the answers short." aria-describedby="talk-note-about" bind:value={note}></textarea>
       <p id="talk-note-about" class="soft">
-        {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'They keep it in mind with every line, in this talk alone.'}
+        {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'Characters keep the note in mind for every answer, in this talk only.'}
       </p>
     </div>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}

@@ -14,6 +14,6 @@
   let { of, count, chosen, isHeld, onchoose }: Props = $props();
 </script>
 
-<LineTool Icon={ChevronLeft} label="The {of} before" onclick={() => onchoose(chosen - 1)} isOff={isHeld || chosen === 0} isPlain />
+<LineTool Icon={ChevronLeft} label="The previous {of}" onclick={() => onchoose(chosen - 1)} isOff={isHeld || chosen === 0} isPlain />
 <span class="figure">{chosen + 1} of {count}</span>
 <LineTool Icon={ChevronRight} label="The next {of}" onclick={() => onchoose(chosen + 1)} isOff={isHeld || chosen === count - 1} isPlain />

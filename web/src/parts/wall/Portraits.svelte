@@ -32,7 +32,7 @@
   });
 
   const lead = $derived.by(() => {
-    if (!world.talk) return 'They talk among themselves: what is said in this world is not for visitors.';
+    if (!world.talk) return 'They talk among themselves: visitors can’t read what is said in this world.';
     if (me.account !== null) return 'Choose one, and go on where you left off.';
     return world.guests ? 'Choose one and say hello. The first ten lines need no account.' : 'Choose one; you are asked to sign in first.';
   });

@@ -28,8 +28,8 @@
   const GREETING_CHARS_MAX = 20_000;
   const SEEN = [
     { visibility: 'private', name: 'Only me', about: 'Nobody else finds or meets them.' },
-    { visibility: 'unlisted', name: 'Anyone with the link', about: 'They are in no list but yours.' },
-    { visibility: 'public', name: 'Everybody', about: 'They are in the list of everybody who signs in.' },
+    { visibility: 'unlisted', name: 'Anyone with the link', about: 'They appear only in your own list.' },
+    { visibility: 'public', name: 'Everybody', about: 'They are listed for everybody who signs in.' },
   ];
 
   const BLANK: Words = { name: '', persona: '', greeting: '', likes: '', visibility: 'private' };
@@ -56,7 +56,7 @@
     ] as const;
     for (const [label, text, max] of fields) {
       const chars = [...text.trim()].length;
-      if (chars > max) return `“${label}” has ${count(chars)} characters, and ${count(max)} fit: shorten it.`;
+      if (chars > max) return `“${label}” has ${count(chars)} characters, but the limit is ${count(max)}. Please shorten it.`;
     }
     return null;
   });

@@ -4,7 +4,7 @@
 
   const isOn = $derived(me.account?.gossip ?? true);
   const meaning = $derived(
-    isOn ? 'When you join in, they may tell other characters. They keep whispers to themselves, and what sounds painful.' : 'From now on, nothing that you say is passed on.',
+    isOn ? 'When you join in, they may tell other characters. They never pass on whispers or anything that sounds painful.' : 'From now on, nothing that you say is passed on.',
   );
 </script>
 

@@ -5,6 +5,6 @@
   let { onclose }: { onclose: () => void } = $props();
 </script>
 
-<Sheet title="Keep this talk" about="With an account, everything that was said comes along" {onclose}>
+<Sheet title="Keep this talk" about="Create an account to keep everything that was said" {onclose}>
   <AccountForm beginsNew level={3} ondone={onclose} />
 </Sheet>

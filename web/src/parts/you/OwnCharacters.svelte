@@ -52,13 +52,13 @@
   {/each}
 </ul>
 <MakeCharacter />
-{#if bundled.forCharacters}<p class="soft">They live in the world {bundled.forCharacters.title}, which this opens.</p>{/if}
+{#if bundled.forCharacters}<p class="soft">Making a character opens the world {bundled.forCharacters.title}, where your characters live.</p>{/if}
 
 {#if opened?.what === 'write'}
   <CharacterSheet character={opened.character} {onclose} />
 {:else if opened?.what === 'delete'}
   {@const { character } = opened}
-  <Confirm title="Delete {character.name}?" text="Nobody can talk with them any more. What was said stays with those who said it." drop={() => gallery().delete(character)} {onclose} />
+  <Confirm title="Delete {character.name}?" text="Nobody can talk with them any more. People keep their past talks with them." drop={() => gallery().delete(character)} {onclose} />
 {/if}
 
 <style>

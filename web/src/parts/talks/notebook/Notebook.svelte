@@ -79,7 +79,7 @@
       <input class="field" aria-label="Something to remember" placeholder="Something to remember" dir="auto" required autocomplete="off" bind:value={added} />
       <button type="submit" class="button">Add</button>
     </form>
-    <p class="soft" role="status">{status || 'Other lines of your talks also come to mind where they fit.'}</p>
+    <p class="soft" role="status">{status || 'Other lines from your talks are also recalled when they are relevant.'}</p>
     {#if summary !== '' && searched === ''}
       <div class="entry" id="entry-{SUMMARY}">
         {#if corrected === SUMMARY}
@@ -91,7 +91,7 @@
       </div>
     {/if}
     {#if entries?.length === 0}
-      <p class="soft">{searched === '' ? 'Nothing yet.' : 'Nothing has these words.'}</p>
+      <p class="soft">{searched === '' ? 'Nothing yet.' : 'Nothing matches these words.'}</p>
     {:else if entries}
       <ul aria-labelledby="memory-title">
         {#each entries.slice(0, shownMax) as entry (entry.id)}

@@ -12,7 +12,7 @@
   const recalled = new Answer(() => (talk instanceof ChatTalk ? recalledFor('sessions', talk.session ?? '', line) : recalledFor('rooms', talk.id, line)));
 </script>
 
-<Sheet title="What {name} recalled" about="Earlier lines that fitted what you said, best first" {onclose}>
+<Sheet title="What {name} recalled" about="Earlier lines that were relevant to what you said, best first" {onclose}>
   {#if recalled.failure}
     <p role="alert">{recalled.failure}</p>
   {:else if recalled.value?.length === 0}

@@ -46,7 +46,7 @@
   </button>
   {#if isOpen}
     <form onsubmit={bring}>
-      <CharacterPicker {world} legend="Whoever comes now knows nothing of what was said." {seated} {isSingle} bind:chosen />
+      <CharacterPicker {world} legend="A character who joins now knows nothing of what was said before." {seated} {isSingle} bind:chosen />
       {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
       <button type="submit" class="button small primary" disabled={busy || chosen.length === 0}>Bring them</button>
     </form>

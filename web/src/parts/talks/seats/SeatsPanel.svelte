@@ -78,7 +78,7 @@
         isOn={room.share_story}
         meaning={room.share_story
           ? 'Everybody who has a seat, or gets one, can read any earlier chat, and your note shapes the answers to them.'
-          : 'Lets the others read any earlier chat, and the characters speak of it and of your note. What you share can’t be taken back.'}
+          : 'Lets the others read any earlier chat, and lets the characters talk about it and about your note. What you share can’t be taken back.'}
         save={(isShared: boolean) => talk.change({ share_story: isShared })}
       />
     </section>
