@@ -35,6 +35,24 @@ fn is_pair(queue: &str) -> bool {
 }
 
 #[tokio::test]
+async fn the_directory_shows_the_inbox_that_an_external_bot_was_given() {
+    let scratch = Scratch::of_bots(Setting::Embedded, "inbox = \"shared\"").await;
+    let server = scratch.up(&["--bots", "0"]).await;
+    let api = server.api().await;
+
+    let request = json!({ "type": "register", "name": "parrot" });
+    let request = api
+        .request(reqwest::Method::POST, "/api/bots")
+        .json(&request);
+    let registered: serde_json::Value = request.send().await.unwrap().json().await.unwrap();
+    let inbox = format!("{}.bot.parrot", scratch.world.name);
+    assert_eq!(registered["inbox"], inbox);
+
+    let bots = api.get("/api/directory").await.expect(200);
+    assert_eq!(bots["items"][0]["inbox"], inbox);
+}
+
+#[tokio::test]
 #[ignore = "needs servers: make test"]
 async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     let broker = Instance::up(&["rabbitmq"]).await;

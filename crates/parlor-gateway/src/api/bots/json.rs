@@ -37,7 +37,7 @@ pub(crate) struct Bot {
 impl Bot {
     pub(crate) fn of(world: &World, bot: BotRecord, busy: u32) -> Self {
         let foreign = bot.is_foreign();
-        let character = world.bot(&bot.name, bot.dialect.as_deref());
+        let character = world.bot_of(bot.name.clone(), bot.dialect.as_deref(), foreign);
         Self {
             inbox: world.inbox_of(&character),
             name: bot.name.to_string(),
