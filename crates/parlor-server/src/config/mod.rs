@@ -672,6 +672,7 @@ impl Layer {
             | "llm_top_p"
             | "llm_frequency_penalty"
             | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
+            _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
             "web" | "guests" | "spare_disk" | "rooms_by_mind" => {
                 value.parse::<bool>().ok().map(Value::from)
             }

@@ -185,6 +185,8 @@ fn settings_say_where_they_come_from_and_flags_win() {
         .env("HOME", dir.path())
         .env("DATABASE_URL", "postgresql://b:secret@two/db")
         .env("PARLOR_LIMITS__BODY_BYTES", "4096")
+        .env("PARLOR_PRICES__SMALL__IN", "0.5")
+        .env("PARLOR_PRICES__SMALL__OUT", "2")
         .env("GEMINI_API_KEY", "very-secret")
         .output()
         .unwrap();
@@ -368,6 +370,12 @@ fn a_key_in_the_environment_does_not_change_a_play() {
 fn a_key_is_never_printed_wherever_it_comes_from() {
     let dir = dir();
     fs::write(dir.path().join("key"), "sk-very-secret\n").unwrap();
+    // The doctor must contact neither a real provider nor a server that happens to run on this machine.
+    let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let model = format!("openai:any@{url}/v1");
+    drop(listener);
+
     for variable in [
         ("OPENAI_API_KEY", "sk-very-secret"),
         ("OPENAI_API_KEY_FILE", "key"),
@@ -375,7 +383,7 @@ fn a_key_is_never_printed_wherever_it_comes_from() {
         for args in [
             &["config"][..],
             &["config", "--json"],
-            &["doctor", "--json"],
+            &["doctor", "--json", "--url", &url, "--llm", &model],
         ] {
             let output = parlor_with(dir.path(), variable, args);
             let printed = text(&output.stdout) + &text(&output.stderr);
