@@ -112,7 +112,7 @@
     <div class="columns">
       <section aria-label="What was said" class="said">
         {#if talk.earlier > 0}
-          <p class="soft">{plural(talk.earlier, 'earlier line')} are in the export.</p>
+          <p class="soft">The export also has {plural(talk.earlier, 'earlier line')}.</p>
         {/if}
         {#if talk.messages.length === 0}
           <p class="soft">{active ? 'Nobody has said a word yet.' : 'It ended before a word was said.'}</p>
