@@ -11,7 +11,7 @@ use super::vector::Embedding;
 use foldhash::{HashMap, HashSet};
 use std::collections::BinaryHeap;
 
-/// BM25's baseline `k1` and `b`.
+/// The usual values of BM25's `k1` and `b`.
 const SATURATION: f32 = 1.2;
 const LENGTH_WEIGHT: f32 = 0.75;
 /// No line counts as longer than this many average lines, because a long post spends only a few
