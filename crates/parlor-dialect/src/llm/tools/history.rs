@@ -1,7 +1,7 @@
 //! Earlier calls and their results in a request.
 
 use super::reasoning::CallReasoning;
-use crate::llm::model::{ModelRequest, PromptTurn};
+use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
 use crate::llm::spec::Provider;
 use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
 use parlor_model::client::{ToolCall, ToolUse};
@@ -44,7 +44,14 @@ pub(in crate::llm) fn add_rounds(body: &mut Value, request: &ModelRequest, provi
     if provider == Provider::OpenAi && !request.system.is_empty() {
         messages.push(json!({ "role": "system", "content": request.system }));
     }
-    for turn in request.alternating() {
+    let mut turns = request.alternating();
+    let latest_line = turns.iter().rposition(|turn| turn.role == TurnRole::User);
+    let finished = turns[..latest_line.unwrap_or(0)].iter_mut();
+    for one in finished.flat_map(|turn| &mut turn.uses) {
+        CallReasoning::remove_signed(&mut one.call);
+    }
+
+    for turn in turns {
         if turn.uses.is_empty() {
             messages.push(json!({ "role": turn.role, "content": turn.text }));
         } else {

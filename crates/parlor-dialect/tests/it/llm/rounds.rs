@@ -7,8 +7,8 @@ use parlor_dialect::testkit::FakeProvider;
 use parlor_model::client::ToolUse;
 use serde_json::{Value, json};
 
-/// The model's own message in the request after these events.
-async fn sent_back(of: Provider, events: Vec<Value>) -> Value {
+/// The model's own message after these events: in the request with the result, and in the one for the next line.
+async fn sent_back(of: Provider, events: Vec<Value>) -> (Value, Value) {
     let provider = FakeProvider::start().await;
     provider.fail_next([streams(events)]);
     let model = client(&provider, of, &options());
@@ -24,7 +24,13 @@ async fn sent_back(of: Provider, events: Vec<Value>) -> Value {
     model.complete(&asked, None).await.unwrap();
     let body = provider.requests().pop().unwrap().body;
     let messages = body["messages"].as_array().unwrap();
-    messages[messages.len() - 2].clone()
+    let place = messages.len() - 2;
+
+    asked.turns.push(turn(TurnRole::Assistant, "A six."));
+    asked.turns.push(turn(TurnRole::User, "Well done."));
+    model.complete(&asked, None).await.unwrap();
+    let later = provider.requests().pop().unwrap().body;
+    (messages[place].clone(), later["messages"][place].clone())
 }
 
 #[tokio::test]
@@ -51,16 +57,18 @@ async fn compatible_servers_get_their_own_fields_back() {
         finish("tool_calls"),
     ];
 
-    let said = sent_back(Provider::OpenAi, events).await;
+    let (said, later) = sent_back(Provider::OpenAi, events).await;
 
     let whole = json!({"type": "reasoning.text", "index": 0, "text": "A die.", "signature": "s"});
     assert_eq!(said["reasoning_content"], "A die.");
     assert_eq!(said["reasoning_details"], json!([whole, sealed]));
     assert_eq!(said["tool_calls"][0]["extra_content"], extra);
+    assert_eq!(later["reasoning_content"], "A die.");
+    assert_eq!(later["reasoning_details"], Value::Null);
 }
 
 #[tokio::test]
-async fn anthropic_gets_its_thinking_block_back_before_the_call() {
+async fn anthropic_gets_its_thinking_block_back_only_until_the_turn_is_finished() {
     let start = |index: u8, block: &Value| json!({"type": "content_block_start", "index": index, "content_block": block});
     let piece = |field: &str, text: &str| {
         let delta = json!({"type": format!("{field}_delta"), field: text});
@@ -75,8 +83,9 @@ async fn anthropic_gets_its_thinking_block_back_before_the_call() {
         json!({"type": "message_delta", "delta": {"stop_reason": "tool_use"}}),
     ];
 
-    let said = sent_back(Provider::Anthropic, events).await;
+    let (said, later) = sent_back(Provider::Anthropic, events).await;
 
     let thought = json!({"type": "thinking", "thinking": "A die.", "signature": "s"});
     assert_eq!(said["content"], json!([thought, call]));
+    assert_eq!(later["content"], json!([call]));
 }
