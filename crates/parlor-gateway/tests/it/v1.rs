@@ -406,6 +406,11 @@ async fn errors_have_the_documented_form() {
     }
     let busy = post(&app, CHAT, &chat("busy", &json!({}))).await;
     assert_eq!(busy.header("retry-after"), "1");
+    assert_eq!(busy.header("x-should-retry"), "");
+    for failure in ["later", "speechless"] {
+        let failed = post(&app, CHAT, &chat(failure, &json!({}))).await;
+        assert_eq!(failed.header("x-should-retry"), "false");
+    }
     house.set_away(true);
     let away = post(&app, CHAT, &chat("x", &json!({}))).await;
     assert_eq!(

@@ -2,12 +2,14 @@
 
 use super::form::FormFields;
 use crate::problem::Problem;
-use axum::http::{HeaderValue, StatusCode, header};
+use axum::http::{HeaderName, HeaderValue, StatusCode, header};
 use parlor_model::AnswerState;
 use parlor_model::client::ReplyForm;
 use parlor_ports::PortError;
 use parlor_ports::completion::CompletionError;
 use parlor_ports::error::ModelObjection;
+
+const SHOULD_RETRY: HeaderName = HeaderName::from_static("x-should-retry");
 
 /// Converts a completion error to a problem. The provider's message is logged, not shown to the caller.
 pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormFields) -> Problem {
@@ -38,7 +40,9 @@ pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormField
             match cause.objection() {
                 Some(ModelObjection::TooLong) => too_long(character, fields),
                 Some(ModelObjection::Form) => form_refused(character, form, fields),
-                _ => no_words(character, &cause),
+                // Parlor has retried already, and the official clients would triple its paid attempts.
+                _ => no_words(character, &cause)
+                    .with_header(SHOULD_RETRY, HeaderValue::from_static("false")),
             }
         }
         CompletionError::Port(cause) => cause.into(),
