@@ -11,7 +11,7 @@ use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::refusal::is_refusal;
 use parlor_model::room::Room;
-use parlor_model::{MessageKind, Prompt, PromptLine, SpeakerRole, World, words};
+use parlor_model::{AnswerState, MessageKind, Prompt, PromptLine, SpeakerRole, World, words};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
@@ -134,8 +134,12 @@ impl Summaries {
         for _ in 0..CALLS_MAX {
             let left = &due.lines[done..];
             let lines = &left[..model.summary_room(prompt, left).await];
-            let summary = model.summarize(prompt, &memory.summary, lines).await?;
-            let is_usable = continues_summary(&summary, &memory.summary);
+            let summary = match model.summarize(prompt, &memory.summary, lines).await {
+                // A content filter would block these lines again after every answer.
+                Err(error) if error.state() == AnswerState::Refused => String::new(),
+                summary => summary?,
+            };
+            let is_usable = !summary.is_empty() && continues_summary(&summary, &memory.summary);
             let was_refused = self.refused.lock().remove(&due.of);
             if !is_usable && !was_refused {
                 self.refused.lock().insert(due.of.clone());

@@ -1,6 +1,6 @@
 //! What scripts remember, and how the summary follows the lines.
 
-use super::parrot::markers;
+use super::parrot::{FILTERED, markers};
 use super::{Seat, TalkHouse};
 use crate::chat::ann;
 use parlor_model::{LineEdit, Slug};
@@ -90,4 +90,18 @@ async fn the_summary_reflects_the_current_lines() {
             .unwrap();
         talk_until_summary_is(&mut seat, "zqearly zqlate zqnolonger").await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn lines_whose_summary_is_filtered_twice_are_skipped() {
+    let house = TalkHouse::open(true).await;
+    let mut seat = house.begin(true).await;
+    seat.ask(FILTERED).await;
+    for _ in 0..4 {
+        seat.ask("Well.").await;
+    }
+    seat.ask("zqlater").await;
+
+    talk_until_summary_is(&mut seat, "zqlater").await;
+    assert_eq!(house.parrot.filtered_summaries.load(Ordering::Relaxed), 2);
 }

@@ -2,12 +2,12 @@
 
 use async_trait::async_trait;
 use parlor_model::client::ToolCall;
-use parlor_model::{Character, LineKey, Prompt, PromptLine};
-use parlor_ports::PortResult;
+use parlor_model::{AnswerState, Character, LineKey, Prompt, PromptLine};
 use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
+use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use tokio::sync::{mpsc, watch};
 
 /// How far an answer gets.
@@ -23,7 +23,11 @@ pub(super) enum AnswerStage {
 pub(super) struct MarkerParrot {
     pub(super) reach: watch::Sender<AnswerStage>,
     pub(super) refuses_next_summary: AtomicBool,
+    pub(super) filtered_summaries: AtomicU32,
 }
+
+/// A line for which every summary is blocked.
+pub(super) const FILTERED: &str = "Something that a filter dislikes.";
 
 pub(super) fn markers(text: &str) -> BTreeSet<String> {
     let words = text.split(|c: char| !c.is_alphanumeric());
@@ -125,6 +129,11 @@ impl ChatModel for MarkerParrot {
     ) -> PortResult<String> {
         if self.refuses_next_summary.swap(false, Ordering::Relaxed) {
             return Ok("I'm sorry, but I can't help with that request.".to_owned());
+        }
+        if lines.iter().any(|line| line.text == FILTERED) {
+            self.filtered_summaries.fetch_add(1, Ordering::Relaxed);
+            let error = PortError::terminal("language model", "a filter blocked it");
+            return Err(error.with_state(AnswerState::Refused));
         }
         let told = lines.iter().filter(|line| !line.text.starts_with("So:"));
         Ok(repeated(told.map(|line| &*line.text).chain([before])))
