@@ -15,8 +15,6 @@ use std::sync::Arc;
 const BATCH_TEXTS: usize = 64;
 /// Maximum number of passages embedded per line. The rest of a longer line can be found only by its words.
 const PASSAGES_MAX: usize = 32;
-/// Sent to check that the model works at all, after it has refused other texts.
-const HARMLESS_TEXT: &str = "Good morning.";
 
 /// The embedding model of one world.
 pub(super) struct WorldEmbedding<'a> {
@@ -142,11 +140,7 @@ impl<'a> WorldEmbedding<'a> {
     }
 
     async fn store_batch(&self, kind: TalkTablesKind, lines: Vec<LineToEmbed>) -> PortResult<u32> {
-        let embeddings = match self.ask(&lines).await {
-            Err(error) if !error.is_retryable() => self.ask_one_by_one(&lines).await?,
-            asked => asked?,
-        };
-
+        let embeddings = self.ask(&lines).await?;
         let packed = lines.iter().zip(embeddings).map(|(line, bytes)| {
             (
                 LineEmbeddings {
@@ -163,40 +157,18 @@ impl<'a> WorldEmbedding<'a> {
             .await
     }
 
-    /// Requests embeddings from the model, and returns the packed embeddings of each line.
+    /// Requests embeddings from the model, and returns the packed embeddings of each line. A line keeps those before the
+    /// first of its passages that the model refuses.
     async fn ask(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
         let texts: Vec<_> = lines.iter().flat_map(|line| line.texts.clone()).collect();
-        let mut embeddings = match texts.is_empty() {
-            true => Vec::new().into_iter(),
-            false => self.embedder.embed(&texts, None).await?.into_iter(),
-        };
-        let pack = |line: &LineToEmbed| {
-            Embedding::pack(
-                &embeddings
-                    .by_ref()
-                    .take(line.texts.len())
-                    .collect::<Vec<_>>(),
-            )
-        };
-        Ok(lines.iter().map(pack).collect())
-    }
+        let limits = &self.runner.embedding_limits;
+        let mut embeddings = limits.embed(&*self.embedder, &texts).await?.into_iter();
 
-    /// Requests each line separately, after checking that the model works. A line that the model refuses gets no
-    /// embedding, so that it does not block the others.
-    async fn ask_one_by_one(&self, lines: &[LineToEmbed]) -> PortResult<Vec<Vec<u8>>> {
-        self.embedder
-            .embed(&[HARMLESS_TEXT.to_owned()], None)
-            .await?;
-        let mut embeddings = Vec::new();
-        for line in lines {
-            match self.ask(std::slice::from_ref(line)).await {
-                Err(error) if !error.is_retryable() => {
-                    tracing::warn!(%error, "a line can't be embedded, and is found by its words only");
-                    embeddings.push(Vec::new());
-                }
-                asked => embeddings.extend(asked?),
-            }
-        }
-        Ok(embeddings)
+        let packed = lines.iter().map(|line| {
+            let of_line: Vec<_> = embeddings.by_ref().take(line.texts.len()).collect();
+            let accepted = of_line.into_iter().map_while(|embedding| embedding);
+            Embedding::pack(&Vec::from_iter(accepted))
+        });
+        Ok(packed.collect())
     }
 }

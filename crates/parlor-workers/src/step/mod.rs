@@ -30,6 +30,7 @@ use self::speak::DialectMeters;
 use self::timing::EventTimer;
 use self::travel::{ArrivalStep, PendingDecision};
 use crate::activity::ActivityLog;
+use crate::embedding::splitting::BatchLimits;
 use crate::lease::StoreContact;
 use crate::past_cache::PastCache;
 use crate::posted_facts::PostedFacts;
@@ -221,6 +222,7 @@ pub struct StepRunner {
     /// The talks from which characters have recently recalled lines.
     pub(crate) past: PastCache,
     pub(crate) care: CareReader,
+    pub(crate) embedding_limits: BatchLimits,
     pub(crate) facts: PostedFacts,
     /// The characters for whom this process acts.
     pub local_cast: LocalCast,
@@ -297,6 +299,7 @@ impl StepRunner {
             served: ServedInboxes::default(),
             past: PastCache::default(),
             care: CareReader::default(),
+            embedding_limits: BatchLimits::default(),
             facts: PostedFacts::default(),
             local_cast: LocalCast::default(),
         }

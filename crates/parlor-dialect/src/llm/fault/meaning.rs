@@ -93,6 +93,7 @@ const SIGNS: [Signs; 8] = [
             "prompt is too long",
             "prompt too long",
             "input is too long",
+            "too large to process",
             "reduce the length",
             "model token limit",
             "prompt token count",

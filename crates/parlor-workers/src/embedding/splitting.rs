@@ -1,0 +1,136 @@
+//! Embeds a batch of texts, and splits it if the model refuses it. That isolates a text which the model never accepts,
+//! and finds out how many texts it takes at once.
+
+use parking_lot::Mutex;
+use parlor_model::past_talks::Embedding;
+use parlor_ports::PortResult;
+use parlor_ports::dialect::Embedder;
+use std::collections::HashMap;
+
+/// Sent to check that the model works at all, after it has refused other texts.
+const HARMLESS_TEXT: &str = "Good morning.";
+
+/// For each model that has refused a batch only because of its size, the size that it accepts.
+#[derive(Default)]
+pub(crate) struct BatchLimits(Mutex<HashMap<String, usize>>);
+
+impl BatchLimits {
+    /// Returns one item for each text, which is `None` if the model refuses that text.
+    pub(super) async fn embed(
+        &self,
+        embedder: &dyn Embedder,
+        texts: &[String],
+    ) -> PortResult<Vec<Option<Embedding>>> {
+        self.embed_part(embedder, texts, &mut false).await
+    }
+
+    async fn embed_part(
+        &self,
+        embedder: &dyn Embedder,
+        texts: &[String],
+        is_known_to_work: &mut bool,
+    ) -> PortResult<Vec<Option<Embedding>>> {
+        if texts.is_empty() {
+            return Ok(Vec::new());
+        }
+
+        let limit = self.0.lock().get(embedder.name()).copied();
+        let is_tried = limit.is_none_or(|limit| texts.len() <= limit);
+        if is_tried {
+            let refusal = match embedder.embed(texts, None).await {
+                Ok(embeddings) => return Ok(embeddings.into_iter().map(Some).collect()),
+                Err(error) if error.is_retryable() => return Err(error),
+                Err(error) => error,
+            };
+            if !std::mem::replace(is_known_to_work, true) {
+                embedder.embed(&[HARMLESS_TEXT.to_owned()], None).await?;
+            }
+            if texts.len() == 1 {
+                tracing::warn!(error = %refusal, "a line can't be embedded, and is found by its words only");
+                return Ok(vec![None]);
+            }
+        }
+
+        let half = texts.len().div_ceil(2);
+        let mut all = Vec::with_capacity(texts.len());
+        for part in texts.chunks(half) {
+            all.extend(Box::pin(self.embed_part(embedder, part, is_known_to_work)).await?);
+        }
+
+        if is_tried && all.iter().all(Option::is_some) {
+            let mut limits = self.0.lock();
+            let limit = limits.entry(embedder.name().to_owned()).or_insert(half);
+            *limit = half.min(*limit);
+        }
+        Ok(all)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use async_trait::async_trait;
+    use parlor_ports::PortError;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+    use uuid::Uuid;
+
+    /// Refuses the text "bad", and batches of more than `batch_max` texts.
+    struct PickyModel {
+        batch_max: usize,
+        requests: AtomicUsize,
+    }
+
+    #[async_trait]
+    impl Embedder for PickyModel {
+        fn name(&self) -> &'static str {
+            "picky"
+        }
+
+        async fn embed(&self, texts: &[String], _: Option<Uuid>) -> PortResult<Vec<Embedding>> {
+            self.requests.fetch_add(1, Ordering::Relaxed);
+            if texts.len() > self.batch_max || texts.iter().any(|text| text == "bad") {
+                return Err(PortError::terminal("picky", "no"));
+            }
+            Ok(vec![Embedding::of(&[1.0]).unwrap(); texts.len()])
+        }
+    }
+
+    /// Embeds 64 texts, of which those at `bad` are refused. Returns where embeddings are missing, and the number of
+    /// requests.
+    async fn embed(
+        limits: &BatchLimits,
+        batch_max: usize,
+        bad: &[usize],
+    ) -> PortResult<(Vec<usize>, usize)> {
+        let text = |place| if bad.contains(&place) { "bad" } else { "good" };
+        let texts: Vec<_> = (0..64).map(|place| text(place).to_owned()).collect();
+        let requests = AtomicUsize::new(0);
+        let model = PickyModel {
+            batch_max,
+            requests,
+        };
+
+        let embeddings = limits.embed(&model, &texts).await?;
+        let missing = (0..64).filter(|place| embeddings[*place].is_none());
+        Ok((missing.collect(), model.requests.into_inner()))
+    }
+
+    #[tokio::test]
+    async fn a_refused_text_holds_up_no_other_and_leaves_later_batches_whole() {
+        let limits = BatchLimits::default();
+        assert_eq!(embed(&limits, 64, &[37]).await, Ok((vec![37], 14)));
+        assert_eq!(embed(&limits, 64, &[]).await, Ok((vec![], 1)));
+    }
+
+    #[tokio::test]
+    async fn the_size_of_a_batch_is_learned_once() {
+        let limits = BatchLimits::default();
+        assert_eq!(embed(&limits, 10, &[]).await, Ok((vec![], 12)));
+        assert_eq!(embed(&limits, 10, &[]).await, Ok((vec![], 8)));
+    }
+
+    #[tokio::test]
+    async fn no_line_is_given_up_while_the_model_refuses_everything() {
+        assert!(embed(&BatchLimits::default(), 0, &[]).await.is_err());
+    }
+}
