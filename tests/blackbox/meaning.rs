@@ -174,7 +174,17 @@ async fn a_line_is_found_by_its_meaning_for_its_owner_until_it_is_deleted() {
         .log_with("characters recall by words alone")
         .await;
     chat.talk(&ben).await.say("Meanwhile it snowed.").await;
+    let url = format!("--url={}", chat.api.base);
+    let doctor = async || chat.scratch.parlor(&["doctor", &url]).await.out;
+    let report = doctor().await;
+    assert!(
+        report.contains("correct the setting embeddings"),
+        "{report}"
+    );
+
     model.lock().is_away = false;
+    let report = doctor().await;
+    assert!(report.contains("gemini:third embeds a line"), "{report}");
     until("what was said meanwhile is embedded", || async {
         stored_vectors(&chat) == lines + 1
     })

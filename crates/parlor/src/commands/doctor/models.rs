@@ -7,6 +7,7 @@ use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{Model, ModelFault};
 use parlor_dialect::llm::{ModelSpec, Models, Provider};
 use parlor_model::{SystemClock, World};
+use parlor_ports::dialect::Embedder;
 use parlor_server::config::{Config, connected_model};
 use parlor_server::process::models;
 use std::collections::{BTreeMap, BTreeSet};
@@ -84,7 +85,28 @@ async fn check_configured_models(config: &Config, worlds: &[Arc<World>]) -> Vec<
             Err(error) => Finding::bad(CHECK, error, "set the key"),
         });
     }
+
+    if let Some(embedder) = worlds.first().and_then(|world| models.embedder(world)) {
+        findings.push(ask_embedder(&*embedder).await);
+    }
     findings
+}
+
+async fn ask_embedder(embedder: &dyn Embedder) -> Finding {
+    let started = Instant::now();
+    match embedder.embed(&["Hello.".to_owned()], None).await {
+        Ok(_) => {
+            let took = started.elapsed().as_millis();
+            Finding::good(
+                CHECK,
+                format!("{} embeds a line in {took} ms", embedder.name()),
+            )
+        }
+        Err(error) => {
+            let remedy = "correct the setting embeddings or its key; until then, characters recall by words alone";
+            Finding::bad(CHECK, error, remedy)
+        }
+    }
 }
 
 /// The distinct models that may be asked, each with a world that names it, and findings for the invalid ones.
