@@ -1,8 +1,10 @@
-//! Asks the provider for a model's context size. Each reports it in a different place, and some don't.
+//! Asks the provider for a model's context size. Each reports it in a different place, and some don't. llama.cpp also
+//! reports whether the model's chat template has a place for tools.
 
 use super::spec::{NamedModel, Provider};
 use reqwest::RequestBuilder;
 use serde_json::{Value, json};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 
@@ -38,30 +40,42 @@ pub(super) struct ContextSize {
 
 /// The provider's last answer, and when it was asked.
 #[derive(Default)]
-pub(super) struct ReportedContext(Mutex<Option<(Option<ContextSize>, Instant)>>);
+pub(super) struct ReportedContext {
+    size: Mutex<Option<(Option<ContextSize>, Instant)>>,
+    ignores_tools: AtomicBool,
+}
 
 impl ReportedContext {
+    /// What the server said when [`Self::of`] last asked it.
+    pub(super) fn ignores_tools(&self) -> bool {
+        self.ignores_tools.load(Ordering::Relaxed)
+    }
+
     /// Asks the provider unless the cached answer is recent. Keeps the old value if there is no new one.
     pub(super) async fn of(
         &self,
         model: &NamedModel,
         http: &reqwest::Client,
     ) -> Option<ContextSize> {
-        let mut known = self.0.lock().await;
+        let mut known = self.size.lock().await;
         let before = known.and_then(|(tokens, _)| tokens);
         let holds_for = before.map_or(UNKNOWN_FOR, |_| KNOWN_FOR);
         if known.is_some_and(|(_, at)| at.elapsed() < holds_for) {
             return before;
         }
 
-        let asked = tokio::time::timeout(TIME_MAX, ask(model, http)).await;
+        let asked = tokio::time::timeout(TIME_MAX, ask(model, http, &self.ignores_tools)).await;
         let tokens = asked.ok().flatten().or(before);
         *known = Some((tokens, Instant::now()));
         tokens
     }
 }
 
-async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<ContextSize> {
+async fn ask(
+    model: &NamedModel,
+    http: &reqwest::Client,
+    ignores_tools: &AtomicBool,
+) -> Option<ContextSize> {
     let base = model.base();
     let name = model.model();
     let tokens = match model.provider() {
@@ -74,7 +88,7 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<ContextSize> 
         }
         // OpenAI's own model list does not include it.
         Provider::OpenAi if model.url().is_none() => None,
-        Provider::OpenAi => ask_compatible(&base, name, http).await,
+        Provider::OpenAi => ask_compatible(&base, name, http, ignores_tools).await,
     };
     Some(ContextSize {
         tokens: tokens?,
@@ -82,18 +96,32 @@ async fn ask(model: &NamedModel, http: &reqwest::Client) -> Option<ContextSize> 
     })
 }
 
-async fn ask_compatible(base: &str, name: &str, http: &reqwest::Client) -> Option<u32> {
+async fn ask_compatible(
+    base: &str,
+    name: &str,
+    http: &reqwest::Client,
+    ignores_tools: &AtomicBool,
+) -> Option<u32> {
     let list = body(http.get(format!("{base}/models"))).await;
     let entry = list.as_ref().and_then(|list| entry_of(list, name));
-    if let Some(tokens) = entry.and_then(context_in) {
-        return Some(tokens);
+    let listed = entry.and_then(context_in);
+    let is_llama_cpp = entry.is_some_and(|entry| entry["owned_by"] == "llamacpp");
+    if listed.is_some() && !is_llama_cpp {
+        return listed;
     }
 
     let root = base.trim_end_matches("/v1");
     // llama.cpp's model list has the trained size; `/props` has the size it was started with.
     let props = body(http.get(format!("{root}/props"))).await;
+    if let Some(props) = &props {
+        let has_no_place = props["chat_template_caps"]["supports_tools"] == false;
+        ignores_tools.store(has_no_place, Ordering::Relaxed);
+    }
     let started = props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
-    if let Some(tokens) = started.or_else(|| count(&entry?["meta"]["n_ctx_train"])) {
+    if let Some(tokens) = listed
+        .or(started)
+        .or_else(|| count(&entry?["meta"]["n_ctx_train"]))
+    {
         return Some(tokens);
     }
 

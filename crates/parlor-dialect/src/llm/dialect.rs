@@ -1,6 +1,6 @@
 //! The dialect that asks a language model.
 
-use super::call::{Call, LineWanted};
+use super::call::{Call, LineWanted, ToolSupport};
 use super::clean::{self, CastNames, Speakers};
 use super::decide::Decider;
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
@@ -59,8 +59,7 @@ pub struct LlmDialect {
     embedder: Option<Arc<dyn Embedder>>,
     /// Slugs of characters whose persona did not fit.
     warned: Mutex<HashSet<String>>,
-    /// The names of the models that do not support tools.
-    without_tools: Mutex<HashSet<String>>,
+    tools: ToolSupport,
 }
 
 impl LlmDialect {
@@ -101,7 +100,7 @@ impl LlmDialect {
             scripted: models.and_then(Models::scripted_worlds),
             embedder: models.and_then(|models| models.embedder(world)),
             warned: Mutex::default(),
-            without_tools: Mutex::default(),
+            tools: ToolSupport::default(),
         })
     }
 
@@ -177,7 +176,8 @@ impl LlmDialect {
         }
     }
 
-    /// If a model rejects a request with tools and then answers one without them, it is not offered tools again.
+    /// Offers the actions as tools. If the provider rejects those, or can't make sense of the model's call, the actions
+    /// are asked for as JSON instead.
     async fn ask_with_actions(
         &self,
         model: &dyn Model,
@@ -185,17 +185,18 @@ impl LlmDialect {
     ) -> Result<Utterance, ModelError> {
         let request = |limits: &PromptLimits| self.request(wanted.prompt, limits);
         let call = self.call(model, wanted.prompt);
-        let name = model.name().to_string();
-        if !self.without_tools.lock().contains(&name) {
-            match call.acting(request, wanted).await {
-                Err(error) if error.kind == ModelFault::BadRequest => {}
-                said => return said,
-            }
+        if !self.tools.takes_tools(model).await {
+            return call.acting_without_tools(request, wanted).await;
         }
 
-        let said = call.acting_without_tools(request, wanted).await?;
-        self.without_tools.lock().insert(name);
-        Ok(said)
+        match call.acting(request, wanted).await {
+            Err(error) if matches!(error.kind, ModelFault::BadRequest | ModelFault::Garbage) => {
+                let said = call.acting_without_tools(request, wanted).await?;
+                self.tools.note_failure(model, &error);
+                Ok(said)
+            }
+            said => said.inspect(|_| self.tools.note_success(model)),
+        }
     }
 
     /// Prepares the call for a line. A conversation with people may use the model's whole context, unless the world

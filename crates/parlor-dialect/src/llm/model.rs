@@ -121,6 +121,8 @@ pub struct ModelHabits {
     pub prompt_tokens_max: Option<u32>,
     /// A context size that the model certainly has, for use if its provider reports none.
     pub assumed_context: Option<u32>,
+    /// The server accepts tools, but has said that it doesn't show them to the model.
+    pub ignores_tools: bool,
 }
 
 /// Whether a model writes its reasoning into its replies. If the chat template opens the reasoning, only the end

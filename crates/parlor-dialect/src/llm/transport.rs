@@ -289,6 +289,7 @@ impl Transport {
         let learned = self.learned.lock();
         ModelHabits {
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
+            ignores_tools: self.context.ignores_tools(),
             assumed_context: caches::assumed_context(&self.model),
             ..learned.settings.habits(&self.model)
         }

@@ -169,7 +169,7 @@ impl FakeProvider {
         *self.shared.gemini.lock() = names.iter().map(|name| (*name).to_owned()).collect();
     }
 
-    /// Answers at a further `path` with `body`, as some servers do to describe their model.
+    /// Answers at `path` with `body`, as some servers do to describe their model.
     pub fn describe(&self, path: &str, body: Value) {
         self.shared.documents.lock().push((path.to_owned(), body));
     }
@@ -257,10 +257,7 @@ fn router(shared: Arc<Shared>) -> Router {
         .route("/api/chat", post(ollama))
         .route("/v1beta/models/{call}", post(gemini))
         .route("/v1beta/models", get(listed))
-        .route(
-            "/v1/models",
-            get(async |sent: HeaderMap| list(&sent, models())),
-        )
+        .route("/v1/models", get(openai_models))
         .route(
             "/api/tags",
             get(async |sent: HeaderMap| list(&sent, ollama_models())),
@@ -290,6 +287,15 @@ async fn gemini(State(shared): State<Arc<Shared>>, Path(call): Path<String>, got
 
 async fn listed(State(shared): State<Arc<Shared>>, sent: HeaderMap) -> Response {
     list(&sent, gemini_models(&shared.gemini.lock()))
+}
+
+async fn openai_models(State(shared): State<Arc<Shared>>, uri: Uri, sent: HeaderMap) -> Response {
+    let documents = shared.documents.lock();
+    let described = documents.iter().find(|(path, _)| path == uri.path());
+    list(
+        &sent,
+        described.map_or_else(models, |(_, body)| body.clone()),
+    )
 }
 
 async fn document(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {

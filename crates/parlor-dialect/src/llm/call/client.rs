@@ -1,6 +1,7 @@
 //! Asks for the answer to a client's request. The answer is either JSON, or a line that may come with tool calls.
 
 use super::line::SpeechReader;
+use super::written_calls::WrittenCalls;
 use super::{Call, LineWanted, ReplyReader, unfenced};
 use crate::llm::clean::without_reasoning;
 use crate::llm::model::{
@@ -69,6 +70,7 @@ impl Call<'_> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
             line: SpeechReader::new(wanted, &before),
+            written: WrittenCalls::new(wanted.prompt.actions()),
             form,
             has_firm_limit,
             has_line_ended: false,
@@ -112,6 +114,7 @@ fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelReq
 /// Reads an ordinary line, together with any tool calls that follow it or replace it.
 struct CallingReader<'a> {
     line: SpeechReader<'a>,
+    written: WrittenCalls<'a>,
     form: &'a ReplyForm,
     has_firm_limit: bool,
     has_line_ended: bool,
@@ -126,11 +129,24 @@ impl ReplyReader for CallingReader<'_> {
 
     fn begin(&mut self, model: &dyn Model) -> Option<&mut dyn ReplySink> {
         self.line.begin(model);
+        self.written.restart();
         self.has_line_ended = false;
         Some(self)
     }
 
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
+        let split = self
+            .written
+            .split(&reply.text)
+            .map(|(speech, calls)| Completion {
+                text: speech.to_owned(),
+                calls: [reply.calls.clone(), calls].concat(),
+                // The limit has ended the call, and not the speech before it.
+                is_cut: false,
+                ..reply.clone()
+            });
+        let reply = split.as_ref().unwrap_or(reply);
+
         let line = self.line.read(reply);
         let is_used_up = reply.is_cut && self.has_firm_limit;
         if reply.calls.is_empty() && !is_used_up {
@@ -150,6 +166,11 @@ impl ReplyReader for CallingReader<'_> {
 impl ReplySink for CallingReader<'_> {
     fn take(&mut self, piece: &str) -> ControlFlow<()> {
         if !self.has_line_ended {
+            let released = self
+                .written
+                .is_watching()
+                .then(|| self.written.release(piece));
+            let piece = released.as_deref().unwrap_or(piece);
             let sink = self.line.sink();
             self.has_line_ended = sink.is_some_and(|sink| sink.take(piece).is_break());
         }
@@ -161,6 +182,7 @@ impl ReplySink for CallingReader<'_> {
 
     fn restart(&mut self) -> bool {
         self.has_line_ended = false;
+        self.written.restart();
         self.line.sink().is_none_or(|sink| sink.restart())
     }
 }

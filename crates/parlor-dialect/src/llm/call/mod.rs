@@ -16,7 +16,9 @@ mod client;
 mod fence;
 mod line;
 mod text;
+mod written_calls;
 
+pub(super) use acting::ToolSupport;
 pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
 

@@ -31,7 +31,7 @@ name = "Rachel"
 dialect = "voice"
 "#;
 
-fn models(provider: &FakeProvider, default: ModelSpec) -> Models {
+pub(super) fn models(provider: &FakeProvider, default: ModelSpec) -> Models {
     let options = ClientOptions {
         timeout: Duration::from_secs(5),
         deadline: Duration::from_secs(10),

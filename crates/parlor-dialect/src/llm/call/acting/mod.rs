@@ -2,7 +2,10 @@
 //! schemas.
 
 mod choice;
+mod tool_support;
 mod without_tools;
+
+pub(in crate::llm) use self::tool_support::ToolSupport;
 
 use self::choice::ActionChoice;
 use super::{Call, LineWanted};
@@ -46,11 +49,11 @@ impl Call<'_> {
         if said.text.is_empty() {
             form.tool_choice = Some(ToolChoice::Never);
             said = match self.round(&prompt, wanted, &form, &rounds).await {
-                Err(_) if !calls.is_empty() => Utterance::new("…"),
+                Err(_) if !calls.is_empty() => Utterance::new(""),
                 words => words?,
             };
         }
-        Ok(Utterance { calls, ..said })
+        Ok(with_calls(said, calls))
     }
 
     async fn round(
@@ -73,6 +76,14 @@ impl Call<'_> {
         };
         self.line_or_calls(request, wanted, form, false).await
     }
+}
+
+/// The line with the accepted calls. A model that has only ever called tools says an ellipsis.
+fn with_calls(mut said: Utterance, calls: Vec<ToolCall>) -> Utterance {
+    if said.text.is_empty() {
+        "…".clone_into(&mut said.text);
+    }
+    Utterance { calls, ..said }
 }
 
 fn offer(actions: &[Arc<WorldAction>]) -> ReplyForm {

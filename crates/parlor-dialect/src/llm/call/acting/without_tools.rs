@@ -1,13 +1,14 @@
 //! A model that does not support tools says its line first, and is then asked for its actions as JSON.
 
 use super::choice::ActionChoice;
+use super::with_calls;
 use crate::llm::call::{Call, LineWanted, unfenced};
 use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::model::{ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
 use crate::llm::prompt::PromptLimits;
 use parking_lot::Mutex;
 use parlor_model::Utterance;
-use parlor_model::client::ToolCall;
+use parlor_model::client::{ReplyForm, ToolCall};
 use parlor_model::plot::WorldAction;
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -30,7 +31,10 @@ impl Call<'_> {
             }
             request
         };
-        let said = self.line(with_abilities, wanted).await?;
+        // A call that it writes into its line is left out. The next request asks for all of them.
+        let no_tools = ReplyForm::default();
+        let said = self.line_or_calls(with_abilities, wanted, &no_tools, false);
+        let said = with_calls(said.await?, Vec::new());
 
         let schema = schema_of(actions);
         let question = format!(

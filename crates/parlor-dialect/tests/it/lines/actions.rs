@@ -1,0 +1,209 @@
+//! Models get tool calls wrong. A call is taken or sent back, and never spoken.
+
+use super::dialect::models;
+use super::prompt::reply;
+use crate::support::load;
+use parlor_dialect::llm::Provider;
+use parlor_dialect::registry;
+use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
+use parlor_model::Prompt;
+use parlor_model::prompt::PromptPlot;
+use parlor_ports::dialect::Dialect;
+use serde_json::json;
+use std::sync::Arc;
+use tokio::sync::mpsc;
+
+const WORLD: &str = r#"
+[world]
+name = "shop"
+[dialects.voice]
+kind = "llm"
+[[characters]]
+name = "Ross"
+dialect = "voice"
+[[characters]]
+name = "Rachel"
+dialect = "voice"
+[[actions]]
+name = "sell"
+description = "Sell something."
+parameters = { type = "object", required = ["item"], properties = { item = { type = "string" } } }
+"#;
+const SOLD: &str = r#"sell {"item":"pie"}"#;
+
+struct Shop {
+    provider: FakeProvider,
+    dialect: Arc<dyn Dialect>,
+    prompt: Prompt,
+}
+
+impl Shop {
+    async fn open() -> Self {
+        let provider = FakeProvider::start().await;
+        let world = load(WORLD).unwrap();
+        let models = models(&provider, provider.spec(Provider::OpenAi, "test-model"));
+        let dialects = registry::build(&world, Some(&models)).unwrap();
+        let prompt = Prompt {
+            speaker: world.find("ross").unwrap().clone(),
+            chat: Some(Box::default()),
+            plot: Some(Box::new(PromptPlot {
+                actions: world.plot.actions.clone(),
+                ..PromptPlot::default()
+            })),
+            ..reply()
+        };
+        Self {
+            provider,
+            dialect: dialects["voice"].clone(),
+            prompt,
+        }
+    }
+
+    /// Returns the line and its calls. Checks that what was streamed is the beginning of that line.
+    async fn answer(&self) -> (String, Vec<String>) {
+        let (sender, mut pieces) = mpsc::channel(1_000);
+        let said = self.dialect.speak_in_pieces(&self.prompt, &sender);
+        let said = said.await.unwrap();
+        let shown: String = std::iter::from_fn(|| pieces.try_recv().ok()).collect();
+        assert!(
+            !said.fallback && said.text.starts_with(shown.trim_end()),
+            "{shown}: {said:?}"
+        );
+
+        let calls = said.calls.iter();
+        let calls = calls.map(|call| format!("{} {}", call.name, call.arguments));
+        (said.text, calls.collect())
+    }
+
+    fn sells_by_json(&self) {
+        self.provider.reply_with(|asked| match asked.schema {
+            Some(_) => {
+                r#"{"actions": [{"name": "sell", "arguments": {"item": "pie"}}]}"#.to_owned()
+            }
+            None => "Two coins.".to_owned(),
+        });
+    }
+
+    /// For each request since the first `skipped`, whether it offered tools.
+    fn tools_offered(&self, skipped: usize) -> Vec<bool> {
+        let requests = self.provider.requests();
+        requests[skipped..].iter().map(has_tools).collect()
+    }
+}
+
+fn has_tools(asked: &RecordedRequest) -> bool {
+    asked.body.get("tools").is_some()
+}
+
+fn sold() -> (String, Vec<String>) {
+    ("Two coins.".to_owned(), vec![SOLD.to_owned()])
+}
+
+#[tokio::test]
+async fn a_call_that_is_written_as_text_is_taken() {
+    let shop = Shop::open().await;
+    for written in [
+        r#"{"name": "sell", "parameters": {"item": "pie"}}"#,
+        r#"<tool_call>{"name": "sell", "arguments": {"item": "pie"}}</tool_call>"#,
+        r#"[TOOL_CALLS] [{"name": "sell", "arguments": {"item": "pie"}}]"#,
+        r#"[TOOL_CALLS]sell[ARGS]{"item": "pie"}"#,
+        r#"<|python_tag|>{"type": "function", "name": "sell", "parameters": {"item": "pie"}}"#,
+        r#"<function=sell>{"item": "pie"}</function>"#,
+        "<tool_call>\n<function=sell>\n<parameter=item>\npie\n</parameter>\n</function>\n</tool_call>",
+        r#"<invoke name="sell"><parameter name="item">pie</parameter></invoke>"#,
+        "```json\n{\"tool_calls\": [{\"function\": {\"name\": \"sell\", \"arguments\": \"{\\\"item\\\": \\\"pie\\\"}\"}}]}\n```",
+        r#"{"sell": {"item": "pie"}}"#,
+        r#"[sell(item="pie")]"#,
+        "sell(item='pie')",
+        "```tool_code\nprint(default_api.sell(item=\"pie\"))\n```",
+    ] {
+        shop.provider
+            .reply_with(move |_| format!("Two coins.\n{written}"));
+        assert_eq!(shop.answer().await, sold(), "{written}");
+
+        shop.provider
+            .reply_with(move |asked| match asked.body["tool_choice"] == "none" {
+                true => "Two coins.".to_owned(),
+                false => written.to_owned(),
+            });
+        assert_eq!(shop.answer().await, sold(), "{written}");
+    }
+}
+
+#[tokio::test]
+async fn a_broken_call_is_sent_back() {
+    let shop = Shop::open().await;
+    for broken in [
+        r#"{"name": "sell", "parameters": {"item": "p"#,
+        r#"{"name": "se"#,
+        "<tool_call>sell the pie",
+        "print(default_api.sell(item=",
+        r#"{"name": "steal", "arguments": {}}"#,
+    ] {
+        shop.provider.reply_with(
+            move |asked| match asked.body.to_string().contains("Not done") {
+                true => r#"sell({"item": "pie"})"#.to_owned(),
+                false => format!("Two coins. {broken}"),
+            },
+        );
+        assert_eq!(shop.answer().await, sold(), "{broken}");
+    }
+}
+
+#[tokio::test]
+async fn ordinary_brackets_and_calls_in_reasoning_are_not_taken() {
+    let shop = Shop::open().await;
+    for (thought, said) in [
+        ("", "I sell pies (hot ones) [and lanterns] {mostly}."),
+        ("", "It has many functions. They all work."),
+        (
+            r#"<think>I could call sell({"item": "pie"}).</think>"#,
+            "Not today.",
+        ),
+    ] {
+        shop.provider
+            .reply_with(move |_| format!("{thought}{said}"));
+        assert_eq!(shop.answer().await, (said.to_owned(), Vec::new()));
+    }
+}
+
+#[tokio::test]
+async fn one_rejected_call_does_not_change_later_answers() {
+    let shop = Shop::open().await;
+    shop.sells_by_json();
+    let error =
+        json!({"error": {"code": "tool_use_failed", "message": "Failed to call a function."}});
+    shop.provider.fail_next([Some(Fault::Says(400, error))]);
+    assert_eq!(shop.answer().await, sold());
+
+    shop.answer().await;
+    assert_eq!(shop.tools_offered(0), [true, false, false, true]);
+}
+
+#[tokio::test]
+async fn a_model_that_does_not_support_tools_is_offered_them_once() {
+    let shop = Shop::open().await;
+    shop.sells_by_json();
+    let error = json!({"error": {"message": "test-model does not support tools"}});
+    shop.provider.fail_next([Some(Fault::Says(400, error))]);
+    assert_eq!(shop.answer().await, sold());
+
+    assert_eq!(shop.answer().await, sold());
+    assert_eq!(shop.tools_offered(1), [false; 4]);
+}
+
+#[tokio::test]
+async fn a_server_that_would_drop_tools_is_asked_for_json() {
+    let shop = Shop::open().await;
+    shop.sells_by_json();
+    let listed = json!({"id": "test-model", "owned_by": "llamacpp", "meta": {"n_ctx": 8_192}});
+    shop.provider
+        .describe("/v1/models", json!({"data": [listed]}));
+    shop.provider.describe(
+        "/props",
+        json!({"chat_template_caps": {"supports_tools": false}}),
+    );
+
+    assert_eq!(shop.answer().await, sold());
+    assert_eq!(shop.tools_offered(0), [false; 2]);
+}
