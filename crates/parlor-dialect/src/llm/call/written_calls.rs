@@ -93,9 +93,17 @@ impl<'a> WrittenCalls<'a> {
 
         // Reasoning may mention calls that the model doesn't make.
         let answer = without_reasoning(reply);
-        let from = reply.rfind(answer.trim()).unwrap_or(0);
+        let answer = answer.trim();
+        let from = match answer {
+            "" => 0,
+            _ => reply.rfind(answer).unwrap_or(0),
+        };
         let mut starts = reply[from..].char_indices().map(|(at, _)| from + at);
-        let start = starts.find(|at| self.is_call(&reply[*at..]))?;
+        let start = starts.find(|at| {
+            // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
+            self.is_call(&reply[*at..])
+                && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
+        })?;
 
         let (speech, written) = reply.split_at(start);
         let mut calls = self.calls_in_json(written);
@@ -188,6 +196,11 @@ impl<'a> WrittenCalls<'a> {
         let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
         words.find_map(|word| names().find(|name| *name == word))
     }
+}
+
+/// Whether the word after this part of a reply would be the first word of the answer.
+fn answer_would_follow(before: &str) -> bool {
+    without_reasoning(&format!("{before}word")).trim() == "word"
 }
 
 fn call(name: &str, arguments: &Value) -> ToolCall {

@@ -18,6 +18,9 @@ const WORLD: &str = r#"
 name = "shop"
 [dialects.voice]
 kind = "llm"
+fallback = "noise"
+[dialects.noise]
+kind = "gibberish"
 [[characters]]
 name = "Ross"
 dialect = "voice"
