@@ -7,12 +7,14 @@
 
 pub mod activity;
 pub mod bots;
+mod care_reader;
 pub mod chat;
 pub mod check_ins;
 pub mod companions;
 mod completion;
 pub mod director;
 pub mod embedding;
+mod embedding_batches;
 pub mod indexer;
 pub mod jobs;
 pub mod lease;

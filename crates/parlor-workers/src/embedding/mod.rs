@@ -5,7 +5,6 @@
 //! most one batch.
 
 mod batch;
-pub(crate) mod splitting;
 
 use self::batch::WorldEmbedding;
 use crate::lease::{HeldLease, LeaseTerm};

@@ -1,7 +1,6 @@
 //! What chats and rooms have in common.
 
 pub(crate) mod answer;
-pub(crate) mod care_reader;
 pub(crate) mod commands;
 pub(crate) mod guests;
 pub(crate) mod help;

@@ -16,7 +16,7 @@ pub(crate) struct BatchLimits(Mutex<HashMap<String, usize>>);
 
 impl BatchLimits {
     /// Returns one item for each text, which is `None` if the model refuses that text.
-    pub(super) async fn embed(
+    pub(crate) async fn embed(
         &self,
         embedder: &dyn Embedder,
         texts: &[String],
