@@ -189,7 +189,7 @@ test('adding a second character turns a chat into a room in every tab, and a sea
   assert.equal(await page.getByLabel('About what').inputValue(), 'Ask about fossils');
   assert.deepEqual(await faultsOf(page, 'talk-check-in'), []);
   await press(page, 'End it');
-  await page.getByText('Ross waits for you').waitFor();
+  await page.getByText('Ross will no longer write first').waitFor();
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

@@ -42,7 +42,7 @@ test('the operator sees what a chat world costs, and others are told that it is 
   const usage = (page) => page.getByRole('region', { name: 'Language models' });
 
   const near = await visit(browser, `${server.url}/ops`);
-  await near.getByText(/It takes [\d.]+ MB/).waitFor();
+  await near.getByText(/It uses [\d.]+ MB/).waitFor();
   for (const name of ['800', '0.0018']) await usage(near).getByRole('cell', { name, exact: true }).waitFor();
   await usage(near).getByText(SAID).waitFor();
   assert.deepEqual(await faultsOf(near, 'ops-usage'), []);
