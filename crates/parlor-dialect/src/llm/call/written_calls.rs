@@ -31,6 +31,12 @@ const BEGINNING_BYTES: usize = 200;
 const NAME_KEYS: [&str; 4] = ["name", "function", "tool", "action"];
 const ARGUMENT_KEYS: [&str; 4] = ["arguments", "parameters", "args", "input"];
 
+/// The name of the called tool in Python's notation, or in one of the XML notations.
+static CALLED_NAME: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r#"(?x) (?: <function= | <invoke\ name=" ) ([\w-]+) | ([\w-]+) \("#;
+    Regex::new(pattern).expect("the pattern is valid")
+});
+
 /// An argument in Python's notation, or in one of the XML notations.
 static NAMED_ARGUMENT: LazyLock<Regex> = LazyLock::new(|| {
     let pattern = r#"(?x) <parameter (?: = | \ name=" ) (\w+) "? > ([^<]*)
@@ -108,12 +114,15 @@ impl<'a> WrittenCalls<'a> {
         let (speech, written) = reply.split_at(start);
         let mut calls = self.calls_in_json(written);
         if calls.is_empty() {
+            // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
+            // invented could set off one of the world's actions.
+            let called = self.called_in(written);
+            let name = called.or_else(|| self.last_name_in(written));
             calls.push(ToolCall {
-                name: self
-                    .last_name_in(written)
-                    .unwrap_or(&first_action.name)
-                    .to_owned(),
-                arguments: named_arguments(written).unwrap_or_default(),
+                name: name.unwrap_or(&first_action.name).to_owned(),
+                arguments: called
+                    .and_then(|_| named_arguments(written))
+                    .unwrap_or_default(),
                 ..ToolCall::default()
             });
         }
@@ -189,6 +198,15 @@ impl<'a> WrittenCalls<'a> {
                 None => self.add_calls(inner, calls),
             }
         }
+    }
+
+    /// The action that a text in Python's or an XML notation calls.
+    fn called_in(&self, text: &str) -> Option<&'a str> {
+        let text = text.replace("print(", "");
+        let called = CALLED_NAME.captures(&text)?;
+        let called = called.iter().skip(1).flatten().next()?.as_str();
+        let mut names = self.actions.iter().map(|action| action.name.as_str());
+        names.find(|name| *name == called)
     }
 
     fn last_name_in(&self, text: &str) -> Option<&'a str> {

@@ -103,7 +103,7 @@ fn sold() -> (String, Vec<String>) {
 }
 
 #[tokio::test]
-async fn a_call_that_is_written_as_text_is_taken() {
+async fn a_tool_call_written_as_text_becomes_an_action() {
     let shop = Shop::open().await;
     for written in [
         r#"{"name": "sell", "parameters": {"item": "pie"}}"#,
@@ -134,7 +134,7 @@ async fn a_call_that_is_written_as_text_is_taken() {
 }
 
 #[tokio::test]
-async fn a_broken_call_is_sent_back() {
+async fn a_malformed_or_unknown_tool_call_is_sent_back_to_the_model() {
     let shop = Shop::open().await;
     for broken in [
         r#"{"name": "sell", "parameters": {"item": "p"#,
@@ -142,6 +142,9 @@ async fn a_broken_call_is_sent_back() {
         "<tool_call>sell the pie",
         "print(default_api.sell(item=",
         r#"{"name": "steal", "arguments": {}}"#,
+        r#"print(default_api.steal(item="lantern"))"#,
+        r#"print(default_api.refuse(to="sell", item="lantern"))"#,
+        "<function=steal><parameter=item>lantern</parameter></function>",
     ] {
         shop.provider.reply_with(
             move |asked| match asked.body.to_string().contains("Not done") {
@@ -154,7 +157,7 @@ async fn a_broken_call_is_sent_back() {
 }
 
 #[tokio::test]
-async fn ordinary_brackets_and_calls_in_reasoning_are_not_taken() {
+async fn ordinary_brackets_and_calls_in_reasoning_are_not_actions() {
     let shop = Shop::open().await;
     for (thought, said) in [
         ("", "I sell pies (hot ones) [and lanterns] {mostly}."),
