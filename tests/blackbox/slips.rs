@@ -285,6 +285,7 @@ async fn reading_never_upgrades_a_store_and_an_upgrade_saves_a_copy() {
         "key list",
         "webhook list",
         "dead-letters list",
+        "knows --searches",
     ] {
         let _ = parlor(&dir, "sqlite", reading).await.well();
     }

@@ -1,7 +1,7 @@
 //! `parlor knows`: who knows something, since when and from whom. Reads the store, so it works with and without a
 //! running server.
 
-use super::open_store;
+use super::{open_store, read_store};
 use crate::known_world;
 use anyhow::{Context, anyhow, bail};
 use parlor_console::ExitStatus;
@@ -50,14 +50,15 @@ enum KnowsFormat {
 }
 
 pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<ExitStatus> {
-    let store = open_store(config).await?;
     let mut out = BufWriter::new(io::stdout());
     if args.searches {
-        list_searches(&*store, &mut out).await?;
+        list_searches(&*read_store(config).await?, &mut out).await?;
         out.flush()?;
         return Ok(ExitStatus::Success);
     }
 
+    // A search is logged in the store, so it needs write access.
+    let store = open_store(config).await?;
     if !store.keeps_lines() {
         bail!("this store does not keep what is said, so there is nothing to search: see --store");
     }
