@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_in_use_is_computed_once_and_the_others_are_evicted() {
+    fn a_full_cache_keeps_recently_used_values_and_evicts_the_rest() {
         let cache = TextCache::new(100 * (ENTRY_BYTES + 1_000), |_| 1_000);
         for number in 0..1_000 {
             assert_eq!(cache.get_or("in use", || number), 0);

@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_refused_text_holds_up_no_other_and_leaves_later_batches_whole() {
+    async fn one_refused_text_is_skipped_without_reducing_the_batch_size() {
         let limits = BatchLimits::default();
         assert_eq!(embed(&limits, 64, &[37]).await, Ok((vec![37], 14)));
         assert_eq!(embed(&limits, 64, &[]).await, Ok((vec![], 1)));
@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn no_line_is_given_up_while_the_model_refuses_everything() {
+    async fn a_model_that_refuses_everything_causes_an_error_and_no_text_is_skipped() {
         assert!(embed(&BatchLimits::default(), 0, &[]).await.is_err());
     }
 }
