@@ -175,7 +175,12 @@ async fn a_world_can_limit_its_memory_of_people_to_one_session() {
 
 #[tokio::test]
 async fn a_card_is_played_as_its_author_meant_it() {
-    let chat = ModelChat::plain(Setting::Embedded).await;
+    let chat = ModelChat::start(
+        Setting::Embedded,
+        "llm_context_tokens_max = 4096",
+        |world| world,
+    )
+    .await;
     let ann = Signed::up(&chat.api, "ann").await;
     let post = async |path: &str, body| chat.ask(&ann.token, Method::POST, path, body).await;
     let endless =

@@ -39,7 +39,6 @@ fallback = "noise"
 [dialects.noise]
 kind = "gibberish"
 [llm]
-context_tokens_max = 4096
 calls_per_day_max = 1000000
 tokens_per_day_max = 1000000000
 "#;

@@ -1,12 +1,11 @@
 //! The dialect that asks a language model.
 
-use super::call::{Call, LineWanted, ToolSupport};
+use super::call::{Call, LineWanted, TalkSize, ToolSupport};
 use super::clean::{self, CastNames, Speakers};
 use super::decide::Decider;
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
-use super::prompt::client::ClientLayout;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 use super::question;
 use super::tokens::head;
@@ -49,8 +48,10 @@ pub struct LlmDialect {
     own: BTreeMap<String, ModelChoice>,
     cast: Arc<CastNames>,
     limits: PromptLimits,
-    /// True if the world sets no context limit: chats then use the one that the provider reports, if any.
-    context_by_provider: bool,
+    /// True if the world sets the size of all its prompts.
+    has_own_size: bool,
+    /// The server's limit on the size of a prompt.
+    size_setting: Option<u32>,
     /// The world's settings, with the server's as defaults.
     sampling: Sampling,
     on_failure: OnFailure,
@@ -87,13 +88,21 @@ impl LlmDialect {
             }
         }
 
+        let has_own_size = world.llm.context_tokens_max.is_some();
+        let size_setting = models.and_then(Models::context_tokens_max);
+        let mut limits = PromptLimits::from(&world.llm);
+        if let Some(tokens) = size_setting.filter(|_| !has_own_size) {
+            limits.context_tokens_max = limits.context_tokens_max.min(tokens);
+        }
+
         let names = world.cast.iter().map(|c| c.name.as_str());
         Ok(Self {
             choice: choose(spec.model.as_deref().or(world.llm.model.as_deref()))?,
             own,
             cast: Arc::new(CastNames::new(names)),
-            limits: PromptLimits::from(&world.llm),
-            context_by_provider: world.llm.context_tokens_max.is_none(),
+            limits,
+            has_own_size,
+            size_setting,
             sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
             on_failure: world.llm.on_failure,
             world: world.name.clone(),
@@ -199,19 +208,19 @@ impl LlmDialect {
         }
     }
 
-    /// Prepares the call for a line. A conversation with people may use the model's whole context, unless the world
-    /// sets a size.
-    fn call<'a>(&self, model: &'a dyn Model, prompt: &Prompt) -> Call<'a> {
+    /// Prepares the call for a line.
+    fn call<'a>(&self, model: &'a dyn Model, prompt: &'a Prompt) -> Call<'a> {
         let call = Call::new(model, prompt.payer)
             .ranked(rank_of(prompt))
             .within(self.limits)
             .with_sampling(self.sampling_for(prompt));
-        if self.context_by_provider && prompt.chat.is_some() {
-            let required = ClientLayout::of(prompt).required_tokens();
-            call.with_reported_context().with_room_for(required)
-        } else {
-            call
+        if self.has_own_size || prompt.chat.is_none() {
+            return call;
         }
+        call.for_talk(TalkSize {
+            prompt: Some(prompt),
+            setting: self.size_setting,
+        })
     }
 
     /// Combines the sampling settings. The request's take precedence over the character's, then the world's, then the
@@ -251,7 +260,8 @@ impl LlmDialect {
                 world.name = prompt.setting.world,
                 character.slug = %prompt.speaker.slug,
                 prompt.tokens = tokens,
-                "the persona does not fit into [llm] context_tokens_max and is cut"
+                "the persona does not fit into the context and is cut: shorten it, or raise llm_context_tokens_max, the \
+                 world's own [llm] context_tokens_max, or the model's context"
             );
         }
     }

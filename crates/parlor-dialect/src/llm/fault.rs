@@ -248,7 +248,9 @@ fn advice(kind: ModelFault) -> &'static str {
         ModelFault::UnknownModel => "name a model that it has",
         ModelFault::RateLimited => "ask less often, or raise the quota",
         ModelFault::BudgetSpent => "the credit or the day's quota there is used up: add more",
-        ModelFault::TooLong => "the prompt is too long for it: lower [llm] context_tokens_max",
+        ModelFault::TooLong => {
+            "the prompt is too long for it: lower llm_context_tokens_max, or [llm] context_tokens_max"
+        }
         ModelFault::Refused => "its content filter withheld the reply",
         ModelFault::BadRequest => "it does not accept such a request; is it the right address?",
         _ => "try again later",

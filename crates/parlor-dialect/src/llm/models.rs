@@ -24,6 +24,7 @@ pub struct Models {
     default: ModelSpec,
     endpoints: Vec<String>,
     sampling: Sampling,
+    context_tokens_max: Option<u32>,
     wrap: Option<Wrap>,
     scripted: Option<ScriptedWorlds>,
     embeddings: Option<Arc<dyn Model>>,
@@ -51,6 +52,7 @@ impl Models {
             default: ModelSpec::None,
             endpoints: Vec::new(),
             sampling: Sampling::default(),
+            context_tokens_max: None,
             wrap: None,
             scripted: None,
             embeddings: None,
@@ -94,6 +96,17 @@ impl Models {
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
         self
+    }
+
+    /// Sets the maximum size of a prompt, for worlds that set none.
+    #[must_use]
+    pub fn with_context_tokens_max(mut self, tokens: Option<u32>) -> Self {
+        self.context_tokens_max = tokens;
+        self
+    }
+
+    pub(super) fn context_tokens_max(&self) -> Option<u32> {
+        self.context_tokens_max
     }
 
     /// Returns the sampling in `world`, for settings that a character leaves unset.

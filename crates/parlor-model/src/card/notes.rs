@@ -12,8 +12,8 @@ impl Card {
         if persona > context_tokens_max as usize / 2 {
             notes.push(format!(
                 "the description has about {persona} tokens: its end may be cut where a prompt has \
-                 {context_tokens_max} (a model that reports a larger context, or 'context_tokens_max' of [llm], \
-                 gives more)"
+                 {context_tokens_max} (a talk with a person gets more, unless the model, the server or \
+                 'context_tokens_max' of [llm] limits it)"
             ));
         }
         if let Some(book) = &self.fields.book {

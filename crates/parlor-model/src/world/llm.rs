@@ -43,8 +43,8 @@ pub struct Llm {
     /// The maximum number of tokens per day, input and output together. Default: no limit.
     #[schemars(with = "u64")]
     pub tokens_per_day_max: Option<u64>,
-    /// The maximum number of tokens in a prompt; the oldest lines are dropped first. Default: 4096, or in chats
-    /// with people the context size that the provider reports.
+    /// The maximum number of tokens in a prompt; the oldest lines are dropped first. Default: 4096 among
+    /// characters. In talks with people it is the server's setting, or else 8192 unless a card needs more.
     #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
     pub context_tokens_max: Option<u32>,
     /// The maximum number of tokens in a reply, including a model's reasoning. Default: the server's setting, or 1024.
@@ -87,6 +87,12 @@ impl Default for Llm {
 }
 
 impl Llm {
+    /// The default size of a prompt in a talk with people, in tokens.
+    pub const TALK_TOKENS: u32 = 8_192;
+    /// The sizes that can be set.
+    pub const CONTEXT_TOKENS_MIN: u32 = 1_024;
+    pub const CONTEXT_TOKENS_MAX: u32 = 1_000_000;
+
     pub fn sampling(&self) -> Sampling {
         Sampling {
             temperature: self.temperature,
@@ -97,7 +103,7 @@ impl Llm {
         }
     }
 
-    /// The token limit of a prompt, not counting the reply, unless the provider reports another.
+    /// The token limit of a prompt among characters, not counting the reply.
     pub fn context_tokens(&self) -> u32 {
         self.context_tokens_max.unwrap_or(CONTEXT_TOKENS_DEFAULT)
     }

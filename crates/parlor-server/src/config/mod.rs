@@ -117,13 +117,17 @@ pub struct Settings {
     /// The maximum number of tokens in a reply, including reasoning: 16 to 65,536. If it is not set
     /// anywhere, it is 1,024.
     pub llm_reply_tokens_max: Option<u32>,
+    /// The maximum number of tokens in a prompt: 1,024 to 1,000,000. If it is not set, a talk with people gets 8,192, or
+    /// as many as its character's card needs. A smaller size that the provider reports still applies.
+    pub llm_context_tokens_max: Option<u32>,
     /// Addresses of models that world files may name.
     pub llm_endpoints: Vec<String>,
     pub llm_local: LocalAddresses,
     /// The embedding model with which characters also recall lines by their meaning, written as in
     /// `llm`.
     pub embeddings: Option<String>,
-    /// The maximum number of tokens that memories take in a prompt, in any world.
+    /// The maximum number of tokens that memories take in a prompt, in any world. If neither this nor a context size is
+    /// set, they take about 3,500.
     pub memory_tokens_max: Option<u32>,
     /// Directory for the SQLite database and the server's other files.
     pub data_dir: PathBuf,
@@ -529,6 +533,7 @@ impl Settings {
             llm_frequency_penalty: None,
             llm_presence_penalty: None,
             llm_reply_tokens_max: None,
+            llm_context_tokens_max: None,
             llm_endpoints: Vec::new(),
             embeddings: None,
             memory_tokens_max: None,
@@ -665,6 +670,7 @@ impl Layer {
             | "tuning.run_lease_seconds"
             | "llm_attempts_max"
             | "llm_reply_tokens_max"
+            | "llm_context_tokens_max"
             | "memory_tokens_max"
             | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
             "limits.cost_per_person_day"

@@ -3,6 +3,7 @@
 use super::Settings;
 use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
+use parlor_model::world::Llm;
 
 impl Settings {
     /// The sampling that applies unless a character or its world overrides it.
@@ -18,6 +19,15 @@ impl Settings {
 
     /// Checks the settings against the ranges that apply in a world file.
     pub(super) fn check_sampling(&self) -> anyhow::Result<()> {
+        let sizes = Llm::CONTEXT_TOKENS_MIN..=Llm::CONTEXT_TOKENS_MAX;
+        anyhow::ensure!(
+            self.llm_context_tokens_max
+                .is_none_or(|size| sizes.contains(&size)),
+            "setting 'llm_context_tokens_max': write a number from {} to {}",
+            sizes.start(),
+            sizes.end()
+        );
+
         let sampling = self.sampling();
         if sampling == Sampling::default() {
             return Ok(());

@@ -107,6 +107,7 @@ pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Model
     models
         .with_default(default)
         .with_sampling(settings.sampling())
+        .with_context_tokens_max(settings.llm_context_tokens_max)
         .with_endpoints(&settings.llm_endpoints)
         .context("setting 'llm_endpoints'")
 }

@@ -48,6 +48,9 @@ use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Instant;
 
+/// A talk's first line counts as a mere greeting up to this many characters.
+const GREETING_CHARS_MAX: usize = 16;
+
 pub(crate) struct TalkMemory {
     runner: Arc<StepRunner>,
     summaries: Arc<Summaries>,
@@ -142,13 +145,17 @@ impl TalkMemory {
             }
         }
 
-        let choosing = recall.look(meaning, |choice| {
+        // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
+        let is_greeting =
+            history.lines.len() <= 1 && recall.said.chars().count() <= GREETING_CHARS_MAX;
+        let choosing = recall.look(meaning, move |choice| {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();
             if !memories.summary.is_empty() {
                 memories.privacy = Some(Privacy::Confided);
             }
-            (memories, DueSummary::of(choice.reach))
+            let due_summary = (!is_greeting).then(|| DueSummary::of(choice.reach));
+            (memories, due_summary.flatten())
         });
         let (memories, due_summary) = choosing.await?;
         prompt.chat.get_or_insert_default().memories = PromptMemories {

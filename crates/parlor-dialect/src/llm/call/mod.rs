@@ -15,18 +15,19 @@ mod acting;
 mod client;
 mod fence;
 mod line;
+mod talk_size;
 mod text;
 mod written_calls;
 
 pub(super) use acting::ToolSupport;
 pub(super) use fence::unfenced;
 pub(super) use line::LineWanted;
+pub(super) use talk_size::TalkSize;
 
 use super::model::{
     CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReplySink,
 };
 use super::prompt::PromptLimits;
-use super::prompt_size::REPLY_SHARE;
 use parlor_model::{Sampling, TokenCount};
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
@@ -41,8 +42,6 @@ const WAITS_MAX: u32 = 10;
 /// The length of one wait if the provider does not specify it.
 const WAIT: Duration = Duration::from_secs(15);
 const WAIT_MAX: Duration = Duration::from_secs(120);
-/// Minimum context size in tokens, whatever the provider reports.
-const CONTEXT_TOKENS_MIN: u32 = 1_024;
 
 /// A call to a model: which model is asked, with which settings, and who pays.
 #[derive(Clone)]
@@ -51,9 +50,7 @@ pub struct Call<'a> {
     payer: Option<Uuid>,
     rank: CallRank,
     limits: PromptLimits,
-    takes_reported_context: bool,
-    /// Tokens that are allowed beyond the limits if the provider does not report its context size.
-    extra_tokens: u32,
+    talk_size: Option<TalkSize<'a>>,
     sampling: Sampling,
     patient_until: Option<&'a CancellationToken>,
 }
@@ -103,8 +100,7 @@ impl<'a> Call<'a> {
             payer,
             rank: CallRank::default(),
             limits: PromptLimits::default(),
-            takes_reported_context: false,
-            extra_tokens: 0,
+            talk_size: None,
             sampling: Sampling::default(),
             patient_until: None,
         }
@@ -122,19 +118,10 @@ impl<'a> Call<'a> {
         self
     }
 
-    /// Fits the prompt to the context size that the provider reports, if it reports one, instead of the size in the
-    /// limits.
+    /// Sizes the prompt for a talk with people, instead of taking the size from the limits.
     #[must_use]
-    pub fn with_reported_context(mut self) -> Self {
-        self.takes_reported_context = true;
-        self
-    }
-
-    /// Allows the prompt `tokens` more than the limits do if the provider does not report its context size. The limit
-    /// is then only a guess, which is no reason to refuse a client.
-    #[must_use]
-    pub(super) fn with_room_for(mut self, tokens: usize) -> Self {
-        self.extra_tokens = u32::try_from(tokens).unwrap_or(u32::MAX);
+    pub(super) fn for_talk(mut self, size: TalkSize<'a>) -> Self {
+        self.talk_size = Some(size);
         self
     }
 
@@ -156,24 +143,13 @@ impl<'a> Call<'a> {
     /// from the provider's refusals.
     pub async fn limits(&self) -> PromptLimits {
         let mut limits = self.limits;
-        limits.context_tokens_max = limits.context_tokens_max.saturating_add(self.extra_tokens);
         if let Some(tokens) = self.sampling.reply_tokens_max {
             limits.reply_tokens_max = tokens;
         }
-
-        let habits = self.model.habits();
-        let assumed = habits
-            .assumed_context
-            .map(|tokens| tokens.saturating_add(self.extra_tokens));
-        if self.takes_reported_context
-            && let Some(reported) = self.model.context_tokens().await.or(assumed)
-        {
-            limits.reply_tokens_max = limits.reply_tokens_max.min(reported / REPLY_SHARE).max(1);
-            limits.context_tokens_max =
-                (reported - limits.reply_tokens_max).max(CONTEXT_TOKENS_MIN);
+        if let Some(size) = self.talk_size {
+            limits = size.apply(limits, self.model).await;
         }
-
-        if let Some(learned) = habits.prompt_tokens_max {
+        if let Some(learned) = self.model.habits().prompt_tokens_max {
             limits.context_tokens_max = limits.context_tokens_max.min(learned);
         }
         limits

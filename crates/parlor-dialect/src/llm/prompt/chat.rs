@@ -23,6 +23,7 @@ use super::{
 use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
+use parlor_model::card::limits::LORE_TOKENS_MAX;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
@@ -35,6 +36,10 @@ const NOTE_TOKENS: usize = 180;
 /// When the history is full, memories still keep 1/n of the context, up to the token limit below.
 const MEMORY_SHARE: usize = 7;
 const MEMORY_TOKENS_KEPT: usize = 1_500;
+/// By default, memories fill the first prompt of a talk up to this size, and get the same room in later prompts. Beside a
+/// long card they keep the second number of tokens.
+const MODEST_FIRST_PROMPT_TOKENS: usize = 3_900;
+const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
@@ -63,6 +68,8 @@ pub(in crate::llm) struct ChatLayout<'a> {
     line_tokens: Vec<usize>,
     overflow: Option<PersonaOverflow>,
     is_overfull: bool,
+    /// See [`Self::shortfall`].
+    shortfall: usize,
     report: PromptSize,
 }
 
@@ -99,12 +106,30 @@ impl<'a> ChatLayout<'a> {
             line_tokens: Vec::new(),
             overflow: None,
             is_overfull: false,
+            shortfall: 0,
             report,
         };
         let lines = prompt.memory.iter().enumerate();
         layout.line_tokens = lines.map(|(at, line)| layout.cost(at, line)).collect();
         layout.share_room();
         layout
+    }
+
+    /// How many more tokens the prompt needs to hold the whole persona, the constant lore and a client's parts, beside
+    /// the smallest history.
+    pub(in crate::llm) fn shortfall(prompt: &'a Prompt, limits: &'a PromptLimits) -> usize {
+        let context = limits.context_tokens_max as usize;
+        let persona = estimate(&prompt.speaker.persona);
+        // Most characters are small, and need no layout to tell.
+        if prompt.speaker.card.is_none() && prompt.client().is_none() && persona < context / 4 {
+            return 0;
+        }
+
+        let constant = prompt.lore.iter().filter(|lore| lore.constant);
+        let constant: usize = constant.map(|lore| estimate(&lore.text)).sum();
+        let budget = LoreBudget::within(context, persona).constant_tokens;
+        let of_lore = constant.min(LORE_TOKENS_MAX).saturating_sub(budget);
+        of_lore.max(Self::new(prompt, limits).shortfall)
     }
 
     /// By how much the persona is too long, if it is.
@@ -127,6 +152,8 @@ impl<'a> ChatLayout<'a> {
 
         let least = context / HISTORY_SHARE;
         let over = (taken + least).saturating_sub(context);
+        let of_client = self.client.kept_tokens() + self.latest_tokens();
+        self.shortfall = (taken + of_client + least).saturating_sub(context);
         if over > 0 {
             let tokens = estimate(&self.texts.persona);
             let tokens_max = tokens.saturating_sub(over).max(PERSONA_TOKENS_MIN);
@@ -146,7 +173,20 @@ impl<'a> ChatLayout<'a> {
             self.report.examples_dropped += 1;
         }
         self.history_tokens = room - cost(&examples);
+
+        if self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none() {
+            let fixed = taken.saturating_sub(self.memory_tokens) + cost(&examples);
+            let left = MODEST_FIRST_PROMPT_TOKENS.saturating_sub(fixed + self.greeting_tokens());
+            self.memory_tokens_max = left.max(MODEST_MEMORY_TOKENS_MIN);
+        }
         self.texts.examples = examples;
+    }
+
+    /// The tokens of the first line, if it is the character's own.
+    fn greeting_tokens(&self) -> usize {
+        let first = self.prompt.memory.first();
+        let is_own = first.is_some_and(|line| line.from == self.prompt.speaker.name);
+        if is_own { self.line_tokens[0] } else { 0 }
     }
 
     /// Returns what is left of `room` after a client's parts. The lines to answer always keep their room.

@@ -54,6 +54,8 @@ pub struct PromptLimits {
     pub reply_tokens_max: u32,
     /// Character limit for the line extracted from the reply.
     pub line_chars_max: u32,
+    /// Nobody has chosen the size, so memories don't use all of it.
+    pub has_modest_memory: bool,
 }
 
 impl From<&Llm> for PromptLimits {
@@ -62,6 +64,7 @@ impl From<&Llm> for PromptLimits {
             context_tokens_max: llm.context_tokens(),
             reply_tokens_max: llm.sampling().reply_tokens(),
             line_chars_max: llm.line_chars_max,
+            has_modest_memory: false,
         }
     }
 }

@@ -52,7 +52,8 @@ pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormField
 fn too_long(character: &str, fields: FormFields) -> Problem {
     let detail = format!(
         "this request exceeds the maximum context length of '{character}': shorten the system \
-         messages, the tools or the latest message, or raise [llm] context_tokens_max in its world"
+         messages, the tools or the latest message, or raise the server's llm_context_tokens_max or its world's \
+         [llm] context_tokens_max"
     );
     Problem::malformed("context_length_exceeded", detail).with("param", fields.messages)
 }

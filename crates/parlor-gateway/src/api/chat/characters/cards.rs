@@ -14,6 +14,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use parlor_import::card::{CardFile, without_inline_picture};
 use parlor_model::card::{Card, Picture};
+use parlor_model::world::Llm;
 use serde::Serialize;
 use serde_json::Value;
 use std::sync::Arc;
@@ -69,7 +70,7 @@ pub(crate) async fn read_card(
     let _slot = UPLOADS.acquire().await.map_err(|_| Problem::internal())?;
     let card = parse_card(read_body(request, UPLOAD_BYTES_MAX).await?).await?;
     let own = card.own();
-    let mut warnings = card.left_out(world.llm.context_tokens());
+    let mut warnings = card.left_out(world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS));
     if own.dialect.is_some() {
         warnings.push("its dialect is left out: only the operator chooses one".to_owned());
     }

@@ -185,7 +185,7 @@ pub(super) async fn check_fit(
     };
     let detail = format!(
         "the persona has about {tokens} tokens, and the model here has room for {tokens_max} beside a talk: \
-         shorten 'system_prompt'"
+         shorten 'system_prompt', or ask whoever runs this server for a larger context size (llm_context_tokens_max)"
     );
     let problem = Problem::refused("too_long", detail).with("field", "system_prompt");
     Err(problem.with("limit", tokens_max))
