@@ -36,8 +36,8 @@ const EXPORTED: [(&str, &str); 20] = [
     ("runaways", "runaways"),
     ("sessions", "sessions"),
 ];
-/// Tables that name people and hold nothing of theirs. Whoever adds one says here why.
-const NOT_EXPORTED: [(&str, &str); 8] = [
+/// Tables that refer to people but hold no personal data. Give the reason for each table that you add.
+const NOT_EXPORTED: [(&str, &str); 9] = [
     (
         "person_uses",
         "only the time at which they last used a world, which retention reads",
@@ -49,6 +49,10 @@ const NOT_EXPORTED: [(&str, &str); 8] = [
     (
         "answer_recalls",
         "only the keys of lines, which are exported with their talks",
+    ),
+    (
+        "person_memory_usage",
+        "exported within the rows of person_usage",
     ),
     (
         "person_token_parts",

@@ -53,6 +53,10 @@ pub struct PersonDayUsage {
     pub tokens_reasoning: u64,
     /// What they cost, by the setting `prices` as it was then.
     pub cost: f64,
+    /// Of the tokens read and written, those for summaries and embeddings. They don't count against the daily limit.
+    pub tokens_for_memory: u64,
+    /// The same part of `cost`.
+    pub cost_for_memory: f64,
 }
 
 impl PersonDayUsage {
@@ -69,6 +73,8 @@ impl PersonDayUsage {
             tokens_cache_written: usage.spent.tokens.cache_written,
             tokens_reasoning: usage.spent.tokens.reasoning,
             cost: money(usage.spent.cost_micros),
+            tokens_for_memory: usage.for_memory.tokens,
+            cost_for_memory: money(usage.for_memory.cost_micros),
         }
     }
 }

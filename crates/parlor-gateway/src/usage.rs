@@ -3,7 +3,9 @@
 use chrono::{DateTime, NaiveDate, NaiveTime, TimeDelta, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
-use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, UsageEntry, UsageStore};
+use parlor_ports::usage::{
+    BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageEntry, UsageStore,
+};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -16,6 +18,9 @@ pub struct UsageReport {
     pub items: Vec<DayUsage>,
     /// What worlds may spend and have spent today.
     pub budgets: Vec<Budget>,
+    /// What all worlds together may spend and have spent today; omitted if the server has no daily limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub server_budget: Option<ServerBudget>,
     /// How often help was shown to people who speak of killing or harming themselves, by day (newest first)
     /// and world.
     pub crisis_help: Vec<CrisisHelpShown>,
@@ -138,6 +143,15 @@ pub struct Budget {
     pub tokens: Share,
 }
 
+/// What all worlds together may spend and have spent today.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub struct ServerBudget {
+    /// Requests.
+    pub calls: Share,
+    /// Tokens read and written.
+    pub tokens: Share,
+}
+
 /// A part of a budget. What a running server has set aside for its next calls counts as spent.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Share {
@@ -175,33 +189,56 @@ pub(crate) fn money(micros: u64) -> f64 {
     micros as f64 / 1e6
 }
 
-/// Reads all of the usage, and today's budgets for `worlds`.
+/// Reads the calls and the tokens of a day's budget for lines: a world's, or else the server's.
+async fn read_budget(
+    store: &(dyn UsageStore + '_),
+    world: Option<&Slug>,
+    day: NaiveDate,
+    limits: DailyLimits,
+) -> PortResult<(Share, Share)> {
+    let of = BudgetKey {
+        world: world.cloned(),
+        part: BudgetPart::Lines,
+        day,
+    };
+    let spent = store.spent(&of).await?;
+    let (calls_left, tokens_left) = limits.left(spent);
+    let share = |spent, max, left| Share { spent, max, left };
+    Ok((
+        share(spent.calls, limits.calls_max, calls_left),
+        share(spent.tokens, limits.tokens_max, tokens_left),
+    ))
+}
+
+/// Reads all of the usage, and today's budgets for `worlds` and for the server.
 pub async fn report(
     store: &(dyn UsageStore + '_),
     worlds: &[(Slug, DailyLimits)],
+    server_limits: DailyLimits,
     filter: UsageFilter<'_>,
 ) -> PortResult<UsageReport> {
     let from = first_day(filter.today, filter.days);
     let entries = store.usage(filter.world, from).await?;
+
     let mut budgets = Vec::new();
     for (world, limits) in worlds {
         if filter.world.is_some_and(|only| only != world) {
             continue;
         }
-        let of = BudgetDay {
-            world: world.clone(),
-            day: filter.today,
-        };
-        let spent = store.spent(&of).await?;
-        let (calls_left, tokens_left) = limits.left(spent);
-        let share = |spent, max, left| Share { spent, max, left };
+        let (calls, tokens) = read_budget(store, Some(world), filter.today, *limits).await?;
         budgets.push(Budget {
             world: world.to_string(),
             day: filter.today,
-            calls: share(spent.calls, limits.calls_max, calls_left),
-            tokens: share(spent.tokens, limits.tokens_max, tokens_left),
+            calls,
+            tokens,
         });
     }
+    let mut server_budget = None;
+    if !server_limits.is_none() {
+        let (calls, tokens) = read_budget(store, None, filter.today, server_limits).await?;
+        server_budget = Some(ServerBudget { calls, tokens });
+    }
+
     let (models, others): (Vec<_>, Vec<_>) = entries
         .into_iter()
         .partition(|entry| !entry.model.is_empty());
@@ -216,6 +253,7 @@ pub async fn report(
     Ok(UsageReport {
         items: models.into_iter().map(DayUsage::of).collect(),
         budgets,
+        server_budget,
         crisis_help: help.collect(),
         latest_failures: failures.into_iter().map(LatestFailure::of).collect(),
         hides_worlds: false,

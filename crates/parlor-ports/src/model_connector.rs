@@ -1,5 +1,6 @@
 //! The language model of a running server: which one speaks, and connecting another without a restart.
 
+use crate::usage::DailyLimits;
 use async_trait::async_trait;
 use parlor_model::world::DialectKind;
 use parlor_model::{Slug, World};
@@ -134,6 +135,9 @@ pub struct OwnLife {
 pub trait ModelConnector: Send + Sync {
     /// The names of the models that the world's characters speak through now; `None` if all of them are scripted.
     fn model_of(&self, world: &World) -> Option<String>;
+
+    /// What all worlds together may spend in a day.
+    fn daily_limits(&self) -> DailyLimits;
 
     /// The world's own life at this `pace`; `None` if it has none, or no model for it.
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife>;

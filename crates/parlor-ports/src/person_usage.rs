@@ -28,6 +28,28 @@ impl std::ops::Add for Spending {
     }
 }
 
+/// What summaries may spend in addition to a limit of `max`: a tenth of it.
+pub(crate) fn summary_share(max: u64) -> u64 {
+    max.div_ceil(10)
+}
+
+/// What was spent on summaries and embeddings. It does not count against the limits for a person's answers.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct MemorySpending {
+    /// Tokens read and written.
+    pub tokens: u64,
+    pub cost_micros: u64,
+}
+
+impl From<Spending> for MemorySpending {
+    fn from(spent: Spending) -> Self {
+        Self {
+            tokens: spent.tokens.total(),
+            cost_micros: spent.cost_micros,
+        }
+    }
+}
+
 /// What one person may spend in a day, across all worlds. `None`: no limit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct PersonLimits {
@@ -45,6 +67,17 @@ impl PersonLimits {
         }
         self.are_reached(spent + reserved)
             .then_some(ReserveResult::HeldByOthers)
+    }
+
+    /// True if the day's `usage` leaves something for summaries and embeddings, which together get an extra tenth.
+    pub fn allow_memory(self, usage: &[PersonUsage]) -> bool {
+        let tokens: u64 = usage.iter().map(|one| one.for_memory.tokens).sum();
+        let cost: u64 = usage.iter().map(|one| one.for_memory.cost_micros).sum();
+        self.tokens_max
+            .is_none_or(|max| tokens < summary_share(max))
+            && self
+                .cost_micros_max
+                .is_none_or(|max| cost < summary_share(max))
     }
 
     /// True if `spent` has reached a limit, so that no further call may begin.
@@ -65,6 +98,8 @@ pub struct PersonUsage {
     /// Provider and model.
     pub model: String,
     pub spent: Spending,
+    /// The part of `spent` that went into summaries and embeddings.
+    pub for_memory: MemorySpending,
 }
 
 /// The part of a person's budget that is held for one call while it is under way.
@@ -83,7 +118,7 @@ pub enum ReserveResult {
     /// The call may begin.
     Reserved {
         id: Uuid,
-        /// What had already been spent or reserved for other calls. Only the token totals and the cost are set.
+        /// What had already been spent or reserved for other calls. Only the total of the tokens and the cost are set.
         taken: Spending,
     },
     /// Calls under way may need all that is left.
@@ -96,8 +131,8 @@ pub enum ReserveResult {
 #[async_trait]
 #[delegable]
 pub trait PersonUsageStore: Send + Sync {
-    /// Makes a reservation, unless [`PersonLimits::refusal`] refuses it given the day's usage and the reservations that
-    /// are valid at `now`. Atomic across processes. A deleted account has no budget left. After an error the amount may
+    /// Makes a reservation, unless [`PersonLimits::refusal`] refuses it given the day's usage, without that for
+    /// memory, and the reservations that are valid at `now`. Atomic across processes. A deleted account has no budget left. After an error the amount may
     /// have been reserved; that reservation then expires.
     async fn reserve_for_person(
         &self,

@@ -6,7 +6,7 @@
 //! reservation stays spent for the day: its calls may have been made, and the limit must hold.
 
 use crate::error::PortResult;
-use crate::person_usage::PersonUsageStore;
+use crate::person_usage::{PersonUsageStore, summary_share};
 use async_trait::async_trait;
 use chrono::{DateTime, NaiveDate, Utc};
 use parlor_macros::delegable;
@@ -21,12 +21,53 @@ pub const LATENCY_MS: [u64; 19] = [
 ];
 pub const LATENCY_BUCKETS: usize = LATENCY_MS.len() + 1;
 
-/// Identifies a world's budget for one day.
+/// A world and a day.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct BudgetDay {
     pub world: Slug,
     /// The day, in UTC.
     pub day: NaiveDate,
+}
+
+/// What a budget pays for. The parts are counted separately, so that one can't use up another.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum BudgetPart {
+    /// All that characters say and decide.
+    Lines,
+    Summaries,
+    Embeddings,
+}
+
+impl BudgetPart {
+    /// The name under which it is stored.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Lines => "lines",
+            Self::Summaries => "summaries",
+            Self::Embeddings => "embeddings",
+        }
+    }
+}
+
+/// Identifies a budget for one day.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BudgetKey {
+    /// `None` for the budget that all worlds of the server share.
+    pub world: Option<Slug>,
+    pub part: BudgetPart,
+    /// The day, in UTC.
+    pub day: NaiveDate,
+}
+
+impl From<BudgetDay> for BudgetKey {
+    /// The world's budget for lines.
+    fn from(BudgetDay { world, day }: BudgetDay) -> Self {
+        Self {
+            world: Some(world),
+            part: BudgetPart::Lines,
+            day,
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -37,7 +78,7 @@ pub struct UsageAmount {
     pub tokens: u64,
 }
 
-/// A world's daily spending limits. `None` means unlimited.
+/// The daily spending limits of a world or of the server. `None` means unlimited.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct DailyLimits {
     /// Requests to a provider.
@@ -57,10 +98,31 @@ impl DailyLimits {
     /// The limits for a world's own life. The last quarter of the budget is reserved for people.
     #[must_use]
     pub fn for_own_life(self) -> Self {
-        let share = |max: u64| max - max / 4;
+        self.map(|max| max - max / 4)
+    }
+
+    /// The limits of one part. Embeddings get as much as lines, because each answer needs one and they cost little.
+    #[must_use]
+    pub fn for_part(self, part: BudgetPart) -> Self {
+        match part {
+            BudgetPart::Lines | BudgetPart::Embeddings => self,
+            BudgetPart::Summaries => self.map(summary_share),
+        }
+    }
+
+    /// The lower of each pair of limits.
+    #[must_use]
+    pub fn within(self, other: Self) -> Self {
         Self {
-            calls_max: self.calls_max.map(share),
-            tokens_max: self.tokens_max.map(share),
+            calls_max: self.calls_max.into_iter().chain(other.calls_max).min(),
+            tokens_max: self.tokens_max.into_iter().chain(other.tokens_max).min(),
+        }
+    }
+
+    fn map(self, share: impl Fn(u64) -> u64) -> Self {
+        Self {
+            calls_max: self.calls_max.map(&share),
+            tokens_max: self.tokens_max.map(&share),
         }
     }
 
@@ -301,7 +363,7 @@ pub trait UsageStore: PersonUsageStore {
     /// after an error the amount may have been reserved, and then stays spent.
     async fn reserve(
         &self,
-        of: &BudgetDay,
+        of: &BudgetKey,
         want: UsageAmount,
         limits: DailyLimits,
     ) -> PortResult<bool>;
@@ -309,10 +371,10 @@ pub trait UsageStore: PersonUsageStore {
     /// Adjusts the amount spent, ignoring limits: down for an unused reservation, up for usage beyond the
     /// reservation. Never goes below zero. Not idempotent: don't retry after an error (the amount then counts as
     /// spent).
-    async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()>;
+    async fn correct(&self, of: &BudgetKey, by: UsageCorrection) -> PortResult<()>;
 
     /// The amount spent from a day's budget, including reservations.
-    async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount>;
+    async fn spent(&self, of: &BudgetKey) -> PortResult<UsageAmount>;
 
     /// Adds to the stored figures, in one transaction. Not idempotent: after an error they may have been added. The
     /// figures are informational; no decision depends on them.

@@ -50,6 +50,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0049_retention"),
     migration!("0050_facts"),
     migration!("0051_retention_state"),
+    migration!("0052_budget_parts"),
 ];
 
 /// In a new database nobody has deleted anything yet.

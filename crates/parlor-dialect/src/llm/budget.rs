@@ -1,16 +1,18 @@
-//! One process's view of a world's daily budget.
+//! One process's view of a daily budget.
 //!
 //! Querying the store before every call would cost a round trip per line, so a process reserves a *lease*: a batch
 //! of calls and tokens from which it pays for its own calls. A call returns its unused share to the lease, and a
 //! lease that is no longer needed is returned to the store. However many processes share a store, their leases and
 //! spending together stay within the limit.
 
-use super::model::{CallRank, ModelError, ModelFault};
+use super::model::{CallRank, ModelError, ModelFault, ModelRequest};
 use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
 use parking_lot::Mutex;
-use parlor_model::{Clock, Slug, World};
+use parlor_model::{Clock, Slug};
 use parlor_ports::PortError;
-use parlor_ports::usage::{BudgetDay, DailyLimits, UsageAmount, UsageCorrection, UsageStore};
+use parlor_ports::usage::{
+    BudgetKey, BudgetPart, DailyLimits, UsageAmount, UsageCorrection, UsageStore,
+};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,6 +32,50 @@ const LEASES_MAX: u32 = 16;
 const STORE_TRIES: u32 = 5;
 const STORE_PAUSE: Duration = Duration::from_millis(200);
 
+/// What a call is for, as far as budgets are concerned.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum BudgetShare {
+    People,
+    /// It counts the same spending as `People`, but against lower limits.
+    OwnLife,
+    Summaries,
+    Embeddings,
+}
+
+impl BudgetShare {
+    pub(super) const ALL: [Self; 4] = [
+        Self::People,
+        Self::OwnLife,
+        Self::Summaries,
+        Self::Embeddings,
+    ];
+
+    pub(super) fn of(request: &ModelRequest) -> Self {
+        match request.rank {
+            _ if request.wants_embeddings => Self::Embeddings,
+            _ if request.is_summary => Self::Summaries,
+            CallRank::Person | CallRank::Upkeep => Self::People,
+            CallRank::World => Self::OwnLife,
+        }
+    }
+
+    pub(super) fn part(self) -> BudgetPart {
+        match self {
+            Self::People | Self::OwnLife => BudgetPart::Lines,
+            Self::Summaries => BudgetPart::Summaries,
+            Self::Embeddings => BudgetPart::Embeddings,
+        }
+    }
+
+    /// This share of the limits that the operator has set.
+    pub(super) fn of_limits(self, limits: DailyLimits) -> DailyLimits {
+        match self {
+            Self::OwnLife => limits.for_own_life(),
+            _ => limits.for_part(self.part()),
+        }
+    }
+}
+
 /// The budget reserved for one call.
 #[derive(Debug)]
 pub(super) struct Ticket {
@@ -41,45 +87,10 @@ pub(super) struct Ticket {
     pub(super) reserved: UsageAmount,
 }
 
-/// A world's two budgets: one for calls that serve people, and one for the world's background activity. Both count the
-/// same spending, but against different limits.
-pub(super) struct BudgetShares {
-    people: WorldBudget,
-    own_life: WorldBudget,
-}
-
-impl BudgetShares {
-    pub(super) fn new(world: &World, store: &Arc<dyn UsageStore>, clock: &Arc<dyn Clock>) -> Self {
-        let limits = DailyLimits::of(world);
-        let budget =
-            |limits| WorldBudget::new(world.name.clone(), limits, store.clone(), clock.clone());
-        Self {
-            people: budget(limits),
-            own_life: WorldBudget {
-                is_for_own_life: true,
-                ..budget(limits.for_own_life())
-            },
-        }
-    }
-
-    pub(super) fn of(&self, rank: CallRank) -> &WorldBudget {
-        match rank {
-            CallRank::Person | CallRank::Upkeep => &self.people,
-            CallRank::World => &self.own_life,
-        }
-    }
-
-    /// See [`WorldBudget::flush`].
-    pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
-        self.people.flush(all).await?;
-        self.own_life.flush(all).await
-    }
-}
-
-pub(super) struct WorldBudget {
-    is_for_own_life: bool,
-    world: Slug,
-    limits: DailyLimits,
+pub(super) struct DailyBudget {
+    /// `None` for the server's budget.
+    world: Option<Slug>,
+    share: BudgetShare,
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
     state: Mutex<BudgetState>,
@@ -88,6 +99,7 @@ pub(super) struct WorldBudget {
 }
 
 struct BudgetState {
+    limits: DailyLimits,
     day: NaiveDate,
     /// The remainder of the lease. Negative for a quantity that has no limit, or when a reply was longer than
     /// estimated.
@@ -98,21 +110,22 @@ struct BudgetState {
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
 }
 
-impl WorldBudget {
+impl DailyBudget {
+    /// Creates a budget without limits.
     pub(super) fn new(
-        world: Slug,
-        limits: DailyLimits,
+        world: Option<Slug>,
+        share: BudgetShare,
         store: Arc<dyn UsageStore>,
         clock: Arc<dyn Clock>,
     ) -> Self {
         let now = clock.now();
         Self {
-            is_for_own_life: false,
             world,
-            limits,
+            share,
             store,
             clock,
             state: Mutex::new(BudgetState {
+                limits: DailyLimits::default(),
                 day: now.date_naive(),
                 lease: UsageCorrection::default(),
                 used_at: now,
@@ -121,6 +134,21 @@ impl WorldBudget {
             }),
             asking: tokio::sync::Mutex::new(()),
         }
+    }
+
+    /// Applies this budget's share of `limits` from the next call on.
+    pub(super) fn set_limits(&self, limits: DailyLimits) {
+        let limits = self.share.of_limits(limits);
+        let mut state = self.state.lock();
+        if state.limits != limits {
+            state.limits = limits;
+            state.spent_until = DateTime::UNIX_EPOCH;
+            state.return_lease();
+        }
+    }
+
+    fn limits(&self) -> DailyLimits {
+        self.state.lock().limits
     }
 
     /// Reserves up to `calls` requests, at least one, and `tokens` for all of them together.
@@ -180,9 +208,10 @@ impl WorldBudget {
         Ok(())
     }
 
-    fn of(&self, day: NaiveDate) -> BudgetDay {
-        BudgetDay {
+    fn of(&self, day: NaiveDate) -> BudgetKey {
+        BudgetKey {
             world: self.world.clone(),
+            part: self.share.part(),
             day,
         }
     }
@@ -197,7 +226,7 @@ impl WorldBudget {
             state.spent_until = DateTime::UNIX_EPOCH;
         }
 
-        if self.missing(&state, calls, tokens) != UsageAmount::default() {
+        if state.missing(calls, tokens) != UsageAmount::default() {
             return None;
         }
 
@@ -206,11 +235,11 @@ impl WorldBudget {
             calls,
             reserved: UsageAmount::default(),
         };
-        if self.limits.calls_max.is_some() {
+        if state.limits.calls_max.is_some() {
             ticket.calls = calls.min(state.lease.calls.unsigned_abs());
             ticket.reserved.calls = ticket.calls;
         }
-        if self.limits.tokens_max.is_some() {
+        if state.limits.tokens_max.is_some() {
             ticket.reserved.tokens = tokens;
         }
 
@@ -220,27 +249,17 @@ impl WorldBudget {
         Some(ticket)
     }
 
-    /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
-    fn missing(&self, state: &BudgetState, calls: u64, tokens: u64) -> UsageAmount {
-        let lacks_calls = self.limits.calls_max.is_some() && state.lease.calls < 1;
-        let short = signed(tokens).saturating_sub(state.lease.tokens).max(0);
-        UsageAmount {
-            calls: if lacks_calls { calls } else { 0 },
-            tokens: self.limits.tokens_max.map_or(0, |_| short.unsigned_abs()),
-        }
-    }
-
     /// Reserves more from the store: a full lease or, failing that, only what is needed now.
     async fn lease(&self, calls: u64, tokens: u64, day: NaiveDate) -> Result<bool, ModelError> {
         let of = self.of(day);
-        let missing = self.missing(&self.state.lock(), calls, tokens);
+        let missing = self.state.lock().missing(calls, tokens);
         if self.reserve(&of, self.full_lease(missing, tokens)).await? {
             return Ok(true);
         }
 
         let read = || self.store.spent(&of);
         let spent = self.with_retries("read what is spent", read).await?;
-        let (calls_left, _) = self.limits.left(spent);
+        let (calls_left, _) = self.limits().left(spent);
         let rest = UsageAmount {
             calls: missing.calls.min(calls_left.unwrap_or(u64::MAX)),
             tokens: missing.tokens,
@@ -257,10 +276,10 @@ impl WorldBudget {
     /// The shortfall, rounded up to cover several calls.
     fn full_lease(&self, missing: UsageAmount, tokens: u64) -> UsageAmount {
         let share = |max: Option<u64>| max.unwrap_or(u64::MAX) / LEASE_SHARE;
-        let many = share(self.limits.calls_max).clamp(1, LEASE_CALLS_MAX);
+        let many = share(self.limits().calls_max).clamp(1, LEASE_CALLS_MAX);
         let many_tokens = tokens
             .saturating_mul(LEASE_CALLS_MAX)
-            .min(share(self.limits.tokens_max));
+            .min(share(self.limits().tokens_max));
         let round_up = |missing: u64, to: u64| if missing == 0 { 0 } else { missing.max(to) };
         UsageAmount {
             calls: round_up(missing.calls, many),
@@ -268,8 +287,8 @@ impl WorldBudget {
         }
     }
 
-    async fn reserve(&self, of: &BudgetDay, want: UsageAmount) -> Result<bool, ModelError> {
-        let reserve = || self.store.reserve(of, want, self.limits);
+    async fn reserve(&self, of: &BudgetKey, want: UsageAmount) -> Result<bool, ModelError> {
+        let reserve = || self.store.reserve(of, want, self.limits());
         let reserved = self.with_retries("reserve calls", reserve).await?;
         if reserved {
             let calls = signed(want.calls);
@@ -289,12 +308,19 @@ impl WorldBudget {
             match ask().await {
                 Ok(answer) => return Ok(answer),
                 Err(error) if tries >= STORE_TRIES || !error.is_retryable() => {
-                    let message = format!("the budget of '{}' can't {what}: {error}", self.world);
+                    let message = format!("{} can't {what}: {error}", self.name());
                     return Err(ModelError::new(ModelFault::Unreachable, message));
                 }
                 Err(_) => tokio::time::sleep(STORE_PAUSE).await,
             }
             tries += 1;
+        }
+    }
+
+    fn name(&self) -> String {
+        match &self.world {
+            Some(world) => format!("the budget of '{world}'"),
+            None => "the server's budget".to_owned(),
         }
     }
 
@@ -304,20 +330,32 @@ impl WorldBudget {
             .and_utc();
         let wait = (midnight - now).to_std().unwrap_or_default();
 
-        let but = if self.is_for_own_life {
-            ", but for the people's share"
-        } else {
-            ""
+        let extent = match self.share {
+            BudgetShare::People => "",
+            BudgetShare::OwnLife => ", but for the people's share",
+            BudgetShare::Summaries => " as far as summaries go",
+            BudgetShare::Embeddings => " as far as embeddings go",
         };
-        let why = format!(
-            "the budget of '{}' is spent for today (UTC){but}: raise calls_per_day_max or tokens_per_day_max under [llm]",
-            self.world
-        );
+        let remedy = match self.world {
+            Some(_) => "raise calls_per_day_max or tokens_per_day_max under [llm]",
+            None => "raise llm_calls_per_day_max or llm_tokens_per_day_max",
+        };
+        let why = format!("{} is spent for today (UTC){extent}: {remedy}", self.name());
         ModelError::new(ModelFault::BudgetSpent, why).with_retry_after(Some(wait.min(RETRY_AFTER)))
     }
 }
 
 impl BudgetState {
+    /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
+    fn missing(&self, calls: u64, tokens: u64) -> UsageAmount {
+        let lacks_calls = self.limits.calls_max.is_some() && self.lease.calls < 1;
+        let short = signed(tokens).saturating_sub(self.lease.tokens).max(0);
+        UsageAmount {
+            calls: if lacks_calls { calls } else { 0 },
+            tokens: self.limits.tokens_max.map_or(0, |_| short.unsigned_abs()),
+        }
+    }
+
     /// Adds to the lease or, if `day` has passed in the meantime, queues the amount to be returned to the store.
     fn credit(&mut self, day: NaiveDate, calls: i64, tokens: i64) {
         if day == self.day {
@@ -328,6 +366,15 @@ impl BudgetState {
             correction.calls -= calls;
             correction.tokens -= tokens;
         }
+    }
+
+    /// Queues the return of what is left of the lease. Any spending beyond it stays, so that the next lease has to cover it.
+    fn return_lease(&mut self) {
+        let correction = self.corrections.entry(self.day).or_default();
+        correction.calls -= self.lease.calls.max(0);
+        correction.tokens -= self.lease.tokens.max(0);
+        self.lease.calls = self.lease.calls.min(0);
+        self.lease.tokens = self.lease.tokens.min(0);
     }
 
     /// Queues a correction for any spending beyond the lease. If `over`, also returns the remainder.

@@ -1,15 +1,15 @@
-//! Usage accounting for language models: every call is counted, and made only if its world can pay for it.
+//! Usage accounting for language models: every call is counted, and made only if its budgets can pay for it.
 //!
 //! Each process has one [`UsageMeter`], and [`UsageMeter::metered`] wraps a model with it for one world. The counts
 //! are written to the store in one batch about once a second.
 
-use super::budget::BudgetShares;
+use super::budget_shares::BudgetShares;
 use super::model::{ModelError, ModelFault};
 use super::people::{PersonLedger, SpendingRules};
 use parking_lot::Mutex;
 use parlor_model::{Clock, Slug, World};
 use parlor_ports::PortError;
-use parlor_ports::usage::{BudgetDay, ModelFailure, Usage, UsageEntry, UsageStore};
+use parlor_ports::usage::{BudgetDay, DailyLimits, ModelFailure, Usage, UsageEntry, UsageStore};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,6 +26,7 @@ pub struct UsageMeter {
     store: Arc<dyn UsageStore>,
     pub(super) clock: Arc<dyn Clock>,
     budgets: Mutex<BTreeMap<Slug, Arc<BudgetShares>>>,
+    pub(super) server_budget: BudgetShares,
     counts: Mutex<UsageCounts>,
     /// The latest failure of each model, until it is written to the store.
     failures: Mutex<BTreeMap<String, ModelFailure>>,
@@ -45,6 +46,7 @@ impl UsageMeter {
     ) -> Arc<Self> {
         Arc::new(Self {
             people: PersonLedger::new(store.clone(), clock.clone(), rules),
+            server_budget: BudgetShares::new(None, &store, &clock),
             store,
             clock,
             budgets: Mutex::default(),
@@ -53,14 +55,24 @@ impl UsageMeter {
         })
     }
 
+    /// Sets what all worlds together may spend in a day. What they have already spent today counts.
+    pub fn limit_server(&self, limits: DailyLimits) {
+        self.server_budget.set_limits(limits);
+    }
+
     /// The budget of `world`, which all its models share.
     pub(super) fn budget_of(&self, world: &World) -> Arc<BudgetShares> {
-        let new = || Arc::new(BudgetShares::new(world, &self.store, &self.clock));
+        let new = || {
+            Arc::new(BudgetShares::new(
+                Some(&world.name),
+                &self.store,
+                &self.clock,
+            ))
+        };
         let mut budgets = self.budgets.lock();
-        budgets
-            .entry(world.name.clone())
-            .or_insert_with(new)
-            .clone()
+        let budget = budgets.entry(world.name.clone()).or_insert_with(new);
+        budget.set_limits(DailyLimits::of(world));
+        budget.clone()
     }
 
     /// Flushes to the store about once a second. When cancelled, flushes once more and returns the reserved budget.
@@ -90,6 +102,7 @@ impl UsageMeter {
         for budget in budgets {
             budget.flush(all).await?;
         }
+        self.server_budget.flush(all).await?;
         self.flush_counts().await?;
 
         let failures = std::mem::take(&mut *self.failures.lock());

@@ -1,7 +1,8 @@
-//! Metering of a single call by the [`UsageMeter`]. The call is admitted by the budgets of its world and its payer, and
-//! is charged to both however it ends.
+//! Metering of a single call by the [`UsageMeter`]. The call is admitted by the budgets of its world, the server and
+//! its payer, and is charged to all of them however it ends.
 
-use super::budget::{BudgetShares, Ticket, WorldBudget};
+use super::budget::BudgetShare;
+use super::budget_shares::{BudgetShares, CallTickets};
 use super::meter::UsageMeter;
 use super::model::{
     Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink,
@@ -13,7 +14,7 @@ use async_trait::async_trait;
 use chrono::NaiveDate;
 use metrics::counter;
 use parlor_model::{Slug, TokenCount, World};
-use parlor_ports::usage::{BudgetDay, Usage};
+use parlor_ports::usage::{BudgetDay, BudgetPart, Usage};
 use parlor_telemetry::metric;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -48,10 +49,10 @@ struct MeteredModel {
 }
 
 /// A call that the budgets allow.
-struct AdmittedCall {
+struct AdmittedCall<'a> {
     /// The request, with its attempts and reply length limited to the remaining budget.
     request: ModelRequest,
-    ticket: Ticket,
+    ticket: CallTickets<'a>,
     person: Option<PersonCall>,
 }
 
@@ -68,23 +69,31 @@ impl MeteredModel {
         self.meter.count(of, self.model.name(), change);
     }
 
-    /// Admits a call if the person's and the world's budgets allow it.
+    /// Admits a call if the person's, the world's and the server's budgets allow it.
     async fn admit(
         &self,
         request: &ModelRequest,
         tokens_in: u64,
-    ) -> Result<AdmittedCall, ModelError> {
+    ) -> Result<AdmittedCall<'_>, ModelError> {
         let people = &self.meter.people;
         let mut request = request.clone();
         let worst_case = TokenCount::new(tokens_in, request.tokens_out_max.into());
         let worst_case = people.rules.spending_max(self.name(), worst_case);
+        let share = BudgetShare::of(&request);
+        let is_for_memory = share.part() != BudgetPart::Lines;
         let person = match request.payer {
+            Some(account) if is_for_memory => {
+                Some(people.admit_for_memory(account, self.today()).await?)
+            }
             Some(account) => Some(people.admit(account, self.today(), worst_case).await?),
             None => None,
         };
 
         // Shorten the reply to what the person can afford, unless it is JSON, which is useless when truncated.
-        if let Some(person) = person.as_ref().filter(|_| request.schema.is_none()) {
+        if let Some(person) = person
+            .as_ref()
+            .filter(|_| request.schema.is_none() && !is_for_memory)
+        {
             let left = people
                 .rules
                 .reply_tokens_max(self.name(), person.taken, tokens_in);
@@ -94,11 +103,8 @@ impl MeteredModel {
         let own_max = self.model.attempts_max().max(1);
         let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
         let tokens = tokens_in + u64::from(request.tokens_out_max);
-        let ticket = self
-            .budget
-            .of(request.rank)
-            .admit(calls.into(), tokens)
-            .await?;
+        let budgets = [self.budget.of(share), self.meter.server_budget.of(share)];
+        let ticket = CallTickets::admit(budgets, calls.into(), tokens).await?;
         request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
         Ok(AdmittedCall {
             request,
@@ -152,7 +158,6 @@ impl Model for MeteredModel {
         let progress = PartialReply::default();
         let mut call = MeteredCall {
             metered: self,
-            budget: self.budget.of(request.rank),
             ticket: Some(ticket),
             person,
             counting: None,
@@ -231,8 +236,7 @@ impl ReplySink for CountingSink<'_> {
 /// its full reservation, because the provider may have received every request.
 struct MeteredCall<'a> {
     metered: &'a MeteredModel,
-    budget: &'a WorldBudget,
-    ticket: Option<Ticket>,
+    ticket: Option<CallTickets<'a>>,
     person: Option<PersonCall>,
     /// The task that writes the person's usage.
     counting: Option<JoinHandle<()>>,
@@ -261,7 +265,7 @@ impl MeteredCall<'_> {
 
         let spent = capped(spent);
         self.charge(ticket.day, calls, spent);
-        self.budget.settle(&ticket, calls, spent.total());
+        ticket.settle(calls, spent.total());
     }
 
     /// Records requests, tokens and cost, the same for the world and for the person.
@@ -297,17 +301,12 @@ impl Drop for MeteredCall<'_> {
             (requests, progress.tokens.load(Ordering::Relaxed))
         });
         let tokens = TokenCount::new(self.tokens_in * calls, tokens_out);
-        let (spent_calls, spent_tokens) = match self.progress {
-            Some(_) => (calls, tokens.total()),
-            None => (
-                ticket.reserved.calls.max(1),
-                ticket.reserved.tokens.max(tokens.total()),
-            ),
-        };
-
-        self.budget.settle(&ticket, spent_calls, spent_tokens);
         self.charge(ticket.day, calls, tokens);
         self.metered.failed(ticket.day, "given_up");
+        match self.progress {
+            Some(_) => ticket.settle(calls, tokens.total()),
+            None => ticket.forfeit(tokens.total()),
+        }
         // The client records metrics only for calls that run to their end.
         token_metrics::count(self.metered.name(), tokens);
     }

@@ -5,7 +5,7 @@
 //! - [`ModelSpec`]: a model as people name it; [`ProviderKeys`]: the API keys;
 //! - [`Clients`]: one client for each model of a process, with deadline, retries, breaker, queue and what it has
 //!   learned about the model (`settings`);
-//! - [`UsageMeter`]: counts usage and enforces the worlds' budgets;
+//! - [`UsageMeter`]: counts usage and enforces the daily budgets;
 //! - [`decide`]: decisions validated against a schema;
 //! - [`prompt`]: builds the request for a line; [`clean`]: extracts the line from the reply;
 //! - [`dialect`]: the dialect that combines these; [`Models`]: which models a world may use.
@@ -18,6 +18,7 @@
 
 mod breaker;
 mod budget;
+mod budget_shares;
 mod caches;
 pub mod call;
 pub mod clean;

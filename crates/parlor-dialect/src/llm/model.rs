@@ -182,6 +182,9 @@ pub struct ModelRequest {
     /// The reply may be long, so the attempt's timeout does not apply to reasoning within its text.
     #[serde(skip)]
     pub is_long: bool,
+    /// The request asks for a summary, which has a budget of its own.
+    #[serde(skip)]
+    pub is_summary: bool,
     /// The request asks for an embedding of each turn instead of a reply.
     #[serde(skip)]
     pub wants_embeddings: bool,

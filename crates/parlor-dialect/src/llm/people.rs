@@ -4,12 +4,14 @@
 //! is released. A call may begin as long as usage and reservations together are under the budget. So concurrent calls,
 //! in any number of processes, can spend no more than sequential ones: only the last call can exceed the budget, and
 //! its reply is limited to what is left.
+//!
+//! Summaries and embeddings have an extra share, and reserve nothing, so that they never keep an answer waiting.
 
 use super::model::{ModelError, ModelFault};
 use chrono::{NaiveDate, TimeDelta};
 use parlor_model::{Clock, TokenCount, TokenPrice};
 use parlor_ports::person_usage::{
-    PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
+    MemorySpending, PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
 };
 use parlor_ports::usage::UsageStore;
 use std::collections::BTreeMap;
@@ -93,6 +95,7 @@ pub(super) struct PersonCall {
     reservation: Option<Uuid>,
     /// What was spent or reserved when it was admitted.
     pub(super) taken: Spending,
+    is_for_memory: bool,
 }
 
 impl PersonLedger {
@@ -118,13 +121,7 @@ impl PersonLedger {
         day: NaiveDate,
         amount: Spending,
     ) -> Result<PersonCall, ModelError> {
-        let mut call = PersonCall {
-            ledger: self.clone(),
-            account,
-            day,
-            reservation: None,
-            taken: Spending::default(),
-        };
+        let mut call = self.call(account, day, false);
         if self.rules.limits == PersonLimits::default() {
             return Ok(call);
         }
@@ -133,6 +130,50 @@ impl PersonLedger {
         let reserving = tokio::spawn(async move { call.reserve(amount).await.map(|()| call) });
         let reserved = reserving.await;
         reserved.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?
+    }
+
+    /// Admits a summary or an embedding.
+    ///
+    /// # Errors
+    /// As for [`Self::admit`].
+    pub(super) async fn admit_for_memory(
+        self: &Arc<Self>,
+        account: Uuid,
+        day: NaiveDate,
+    ) -> Result<PersonCall, ModelError> {
+        let limits = self.rules.limits;
+        if limits != PersonLimits::default() {
+            let usage = self.store.person_usage(Some(account), day).await;
+            let usage = usage.map_err(|error| ModelError::new(ModelFault::Unreachable, error))?;
+            if !limits.allow_memory(&usage) {
+                return Err(refusal(
+                    "is spent for today (UTC) as far as summaries and embeddings go",
+                ));
+            }
+        }
+        Ok(self.call(account, day, true))
+    }
+
+    fn call(self: &Arc<Self>, account: Uuid, day: NaiveDate, is_for_memory: bool) -> PersonCall {
+        PersonCall {
+            ledger: self.clone(),
+            account,
+            day,
+            reservation: None,
+            taken: Spending::default(),
+            is_for_memory,
+        }
+    }
+}
+
+/// The error for a call that a person's budget refuses. `why` says what is the matter with the budget.
+fn refusal(why: &str) -> ModelError {
+    let why = format!(
+        "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
+    );
+    ModelError {
+        is_payers_budget: true,
+        ..ModelError::new(ModelFault::BudgetSpent, why)
     }
 }
 
@@ -163,14 +204,7 @@ impl PersonCall {
                 ReserveResult::Spent => break "is spent for today (UTC)",
             }
         };
-
-        let why = format!(
-            "this person's budget {why}: see limits.tokens_per_person_day and limits.cost_per_person_day"
-        );
-        Err(ModelError {
-            is_payers_budget: true,
-            ..ModelError::new(ModelFault::BudgetSpent, why)
-        })
+        Err(refusal(why))
     }
 
     /// Renews the reservation for as long as this is polled.
@@ -194,6 +228,11 @@ impl PersonCall {
             day: self.day,
             model,
             spent,
+            for_memory: if self.is_for_memory {
+                spent.into()
+            } else {
+                MemorySpending::default()
+            },
         };
         if let Err(error) = self.ledger.store.add_person_usage(&usage).await {
             tracing::warn!(%error, "a call of a language model was not counted for its person");

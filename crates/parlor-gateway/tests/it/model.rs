@@ -7,12 +7,17 @@ use parlor_ports::model_connector::{
     ConnectError, LocalProvider, ModelConnector, ModelStatus, ModelTrial, OwnLife, OwnLifeMode,
     ProviderAccess,
 };
+use parlor_ports::usage::DailyLimits;
 use std::time::Duration;
 
 #[async_trait]
 impl ModelConnector for House {
     fn model_of(&self, world: &World) -> Option<String> {
         (world.name.as_str() == "club").then(|| "gemini:gemini-3-flash".to_owned())
+    }
+
+    fn daily_limits(&self) -> DailyLimits {
+        DailyLimits::default()
     }
 
     fn own_life(&self, world: &World, _: Duration) -> Option<OwnLife> {

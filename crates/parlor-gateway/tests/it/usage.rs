@@ -51,7 +51,7 @@ fn helped() -> UsageEntry {
 fn record_usage(house: &House) {
     wait(house.add_usage(&[helped(), asked()]));
     wait(house.correct(
-        &asked().of,
+        &asked().of.into(),
         UsageCorrection {
             calls: 3,
             tokens: 460,

@@ -11,7 +11,7 @@ use parlor_dialect::llm::model::{
 use parlor_model::world::Llm;
 use parlor_model::{Clock, ManualClock, TokenCount, World};
 use parlor_ports::store::{Store, StoreAdmin};
-use parlor_ports::usage::{BudgetDay, Usage, UsageAmount};
+use parlor_ports::usage::{BudgetDay, DailyLimits, Usage, UsageAmount};
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use std::path::Path;
@@ -124,7 +124,7 @@ async fn spent(store: &Arc<dyn Store>, world: &World, clock: &ManualClock) -> Us
         world: world.name.clone(),
         day: clock.now().date_naive(),
     };
-    store.spent(&of).await.unwrap()
+    store.spent(&of.into()).await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -306,4 +306,36 @@ async fn background_conversations_leave_the_last_quarter_of_the_budget_to_people
         (usage.over_budget, usage.failed(), usage.unpriced_calls()),
         (2, 0, 40)
     );
+}
+
+#[tokio::test]
+async fn lines_summaries_and_embeddings_each_have_their_own_share() {
+    let dir = tempfile::tempdir().unwrap();
+    let clock = morning();
+    let store = open(&dir.path().join("parlor.db"), &clock).await;
+    let meter = meter(&store, &clock);
+    meter.limit_server(DailyLimits {
+        calls_max: Some(20),
+        tokens_max: None,
+    });
+    let model = meter.metered(Arc::new(Provider::default()), &world(Some(30), None));
+
+    for (wants_embeddings, is_summary, allowed) in
+        [(true, false, 20), (false, true, 2), (false, false, 20)]
+    {
+        let request = ModelRequest {
+            wants_embeddings,
+            is_summary,
+            ..request()
+        };
+        let mut answered = 0;
+        for _ in 0..25 {
+            answered += u32::from(model.complete(&request, None).await.is_ok());
+        }
+        assert_eq!(answered, allowed);
+    }
+
+    // The calls that the server's budget refused have cost the world nothing.
+    meter.close().await;
+    assert_eq!(spent(&store, &world(None, None), &clock).await.calls, 20);
 }

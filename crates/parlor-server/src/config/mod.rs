@@ -120,6 +120,10 @@ pub struct Settings {
     /// The maximum number of tokens in a prompt: 1,024 to 1,000,000. If it is not set, a talk with people gets 8,192, or
     /// as many as its character's card needs. A smaller size that the provider reports still applies.
     pub llm_context_tokens_max: Option<u32>,
+    /// The maximum number of calls per day, in all worlds together. Summaries and embeddings have an extra share.
+    pub llm_calls_per_day_max: Option<u64>,
+    /// The maximum number of tokens read and written per day, counted in the same way.
+    pub llm_tokens_per_day_max: Option<u64>,
     /// Addresses of models that world files may name.
     pub llm_endpoints: Vec<String>,
     pub llm_local: LocalAddresses,
@@ -534,6 +538,8 @@ impl Settings {
             llm_presence_penalty: None,
             llm_reply_tokens_max: None,
             llm_context_tokens_max: None,
+            llm_calls_per_day_max: None,
+            llm_tokens_per_day_max: None,
             llm_endpoints: Vec::new(),
             embeddings: None,
             memory_tokens_max: None,
@@ -671,6 +677,8 @@ impl Layer {
             | "llm_attempts_max"
             | "llm_reply_tokens_max"
             | "llm_context_tokens_max"
+            | "llm_calls_per_day_max"
+            | "llm_tokens_per_day_max"
             | "memory_tokens_max"
             | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
             "limits.cost_per_person_day"

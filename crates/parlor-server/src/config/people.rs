@@ -6,6 +6,7 @@ use anyhow::{Context, bail};
 use parlor_dialect::llm::SpendingRules;
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_ports::person_usage::PersonLimits;
+use parlor_ports::usage::DailyLimits;
 use serde::{Deserialize, Serialize};
 
 /// An identity provider whose tokens are accepted here.
@@ -69,6 +70,14 @@ impl Settings {
     /// The verifier for the issuer's tokens, if an issuer is configured.
     pub(crate) fn issuer(&self) -> anyhow::Result<Option<Issuer>> {
         self.issuer.as_ref().map(IssuerSettings::issuer).transpose()
+    }
+
+    /// What all worlds together may spend in a day.
+    pub fn daily_limits(&self) -> DailyLimits {
+        DailyLimits {
+            calls_max: self.llm_calls_per_day_max,
+            tokens_max: self.llm_tokens_per_day_max,
+        }
     }
 
     /// Prices, and what one person may spend in a day.

@@ -20,6 +20,7 @@ use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelStatus,
     ModelTrial, OwnLife, ProviderAccess, takes_model,
 };
+use parlor_ports::usage::DailyLimits;
 use parlor_workers::StepRunner;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -184,6 +185,10 @@ impl ModelConnector for LiveConnector {
     fn model_of(&self, world: &World) -> Option<String> {
         let current = self.slot.current();
         models::of_world(world, &current.config.settings, &current.keys)
+    }
+
+    fn daily_limits(&self) -> DailyLimits {
+        self.slot.current().config.settings.daily_limits()
     }
 
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {

@@ -51,6 +51,7 @@ impl ModelSlot {
         let switches = Arc::new(OwnLifeSwitches::load(config));
         let current =
             ConfiguredModels::new(config.clone(), switches.clone(), &meter, clock.clone())?;
+        meter.limit_server(config.settings.daily_limits());
         Ok(Arc::new(Self {
             current: RwLock::new(Arc::new(current)),
             switches,
@@ -79,6 +80,7 @@ impl ModelSlot {
 
     /// Replaces the current models. Dialects that are already built keep their old ones.
     pub fn replace(&self, next: ConfiguredModels) {
+        self.meter.limit_server(next.config.settings.daily_limits());
         *self.current.write() = Arc::new(next);
     }
 }

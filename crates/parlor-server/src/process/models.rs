@@ -36,6 +36,7 @@ pub fn assemble(
     meter: &Arc<UsageMeter>,
     clock: Arc<dyn Clock>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
+    meter.limit_server(config.settings.daily_limits());
     Ok(wrapped(config, model_use, metered(meter.clone()), clock)?.map(Arc::new))
 }
 
@@ -57,7 +58,9 @@ pub fn for_play(
     end: &Arc<EarlyEnd>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
     let clock = Arc::new(SystemClock);
-    let metered = metered(UsageMeter::new(store, clock.clone()));
+    let meter = UsageMeter::new(store, clock.clone());
+    meter.limit_server(config.settings.daily_limits());
+    let metered = metered(meter);
     let end = end.clone();
     let wrap: Wrap = Arc::new(move |world, model| end.around(metered(world, model)));
     Ok(wrapped(config, ModelUse::OnlyByName, wrap, clock)?.map(Arc::new))

@@ -49,8 +49,14 @@ pub(super) fn of(
         calls_per_hour: u64::try_from(calls)
             .ok()
             .filter(|_| world.trigger.start != TriggerStart::Cron),
-        calls_per_day_max: DailyLimits::of(world).for_own_life().calls_max,
+        calls_per_day_max: daily_limits(world, slot).calls_max,
     })
+}
+
+/// The most that a world's own life can spend, by the world's limits and the server's.
+fn daily_limits(world: &World, slot: &ModelSlot) -> DailyLimits {
+    let of_server = slot.current().config.settings.daily_limits();
+    DailyLimits::of(world).within(of_server).for_own_life()
 }
 
 /// Describes the model calls that a world makes by itself; `None` if it can't make any.
@@ -89,11 +95,11 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         None => "a call for each conversation of its schedule".to_owned(),
     };
 
-    let tokens_max = DailyLimits::of(world).for_own_life().tokens_max;
+    let tokens_max = daily_limits(world, &parts.models).tokens_max;
     let limit = match (life.calls_per_day_max.map(grouped), tokens_max.map(grouped)) {
         (Some(calls), _) => format!("at most {calls} a day, and the rest is kept for people"),
         (None, Some(tokens)) => format!("at most {tokens} tokens a day"),
-        (None, None) => "no daily limit ([llm] calls_per_day_max)".to_owned(),
+        (None, None) => "no daily limit (llm_calls_per_day_max sets one)".to_owned(),
     };
     Some(format!("{name}: {rate}; {limit}"))
 }

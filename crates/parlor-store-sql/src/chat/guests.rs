@@ -1,7 +1,7 @@
 //! Guests.
 
 use super::fragments::ROOMS_OF_PERSON;
-use super::person_usage::{ADD_TO_PARTS, ADD_TO_TOTALS};
+use super::person_usage::{ADD_TO_MEMORY, ADD_TO_PARTS, ADD_TO_TOTALS};
 use super::rooms;
 use crate::database::Database;
 use crate::parameter::AsJson;
@@ -55,6 +55,9 @@ statements! {
     COPY_TOKEN_PARTS = "INSERT INTO person_token_parts AS p SELECT $2, day, model, cached, cache_written, reasoning
         FROM person_token_parts WHERE account = $1 FOR UPDATE", ADD_TO_PARTS;
     CLEAR_TOKEN_PARTS = "DELETE FROM person_token_parts WHERE account = $1 AND account <> $2";
+    COPY_MEMORY_USAGE = "INSERT INTO person_memory_usage AS m SELECT $2, day, model, tokens, cost_micros
+        FROM person_memory_usage WHERE account = $1 FOR UPDATE", ADD_TO_MEMORY;
+    CLEAR_MEMORY_USAGE = "DELETE FROM person_memory_usage WHERE account = $1 AND account <> $2";
 }
 
 /// What goes from the guest $1 to the account $2 after their talks; $3 is $2 as JSON.
@@ -71,6 +74,8 @@ static HAND_OVER: &[&Statement] = &[
     &CLEAR_USAGE,
     &COPY_TOKEN_PARTS,
     &CLEAR_TOKEN_PARTS,
+    &COPY_MEMORY_USAGE,
+    &CLEAR_MEMORY_USAGE,
 ];
 
 #[async_trait]

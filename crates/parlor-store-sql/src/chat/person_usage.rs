@@ -9,7 +9,8 @@ use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::{ConversationId, TokenCount};
 use parlor_ports::PortResult;
 use parlor_ports::person_usage::{
-    PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult, Spending,
+    MemorySpending, PersonLimits, PersonReservation, PersonUsage, PersonUsageStore, ReserveResult,
+    Spending,
 };
 use uuid::Uuid;
 
@@ -21,17 +22,20 @@ pub(super) const ADD_TO_TOTALS: &str = "ON CONFLICT (account, day, model) DO UPD
 pub(super) const ADD_TO_PARTS: &str = "ON CONFLICT (account, day, model) DO UPDATE SET
     cached = p.cached + excluded.cached, cache_written = p.cache_written + excluded.cache_written,
     reasoning = p.reasoning + excluded.reasoning";
+/// Ends an insert into `person_memory_usage AS m`.
+pub(super) const ADD_TO_MEMORY: &str = "ON CONFLICT (account, day, model) DO UPDATE SET
+    tokens = m.tokens + excluded.tokens, cost_micros = m.cost_micros + excluded.cost_micros";
 const USAGE: &str = "SELECT account, day, model, calls, tokens_in, tokens_out,
-        coalesce(cached, 0), coalesce(cache_written, 0), coalesce(reasoning, 0), cost_micros
-    FROM person_usage LEFT JOIN person_token_parts USING (account, day, model)";
-/// A `Spending` with only what limits count.
-const SUMS: &str = "0, coalesce(sum(tokens_in), 0)::bigint, coalesce(sum(tokens_out), 0)::bigint,
-    0, 0, 0, coalesce(sum(cost_micros), 0)::bigint";
+        coalesce(cached, 0), coalesce(cache_written, 0), coalesce(reasoning, 0), u.cost_micros,
+        coalesce(m.tokens, 0), coalesce(m.cost_micros, 0)
+    FROM person_usage u LEFT JOIN person_token_parts USING (account, day, model)
+    LEFT JOIN person_memory_usage m USING (account, day, model)";
 
 decode_fields! {
     TokenCount: read, written, cached, cache_written, reasoning;
     Spending: calls, tokens, cost_micros;
-    PersonUsage: account, day, model, spent;
+    MemorySpending: tokens, cost_micros;
+    PersonUsage: account, day, model, spent, for_memory;
 }
 
 statements! {
@@ -39,14 +43,20 @@ statements! {
         SELECT id, $2, $3, $4, $5, $6, $7 FROM accounts WHERE id = $1 FOR KEY SHARE", ADD_TO_TOTALS;
     ADD_PARTS = "INSERT INTO person_token_parts AS p (account, day, model, cached, cache_written, reasoning)
         SELECT id, $2, $3, $4, $5, $6 FROM accounts WHERE id = $1 AND $4 + $5 + $6 > 0 FOR KEY SHARE", ADD_TO_PARTS;
+    ADD_MEMORY = "INSERT INTO person_memory_usage AS m (account, day, model, tokens, cost_micros)
+        SELECT id, $2, $3, $4, $5 FROM accounts WHERE id = $1 AND $4 + $5 > 0 FOR KEY SHARE", ADD_TO_MEMORY;
     OF_ONE = USAGE, "WHERE account = $1 AND day >= $2 ORDER BY day DESC, model";
     OF_ALL = USAGE, "WHERE day >= $1 ORDER BY day DESC, account, model";
 
     /// Makes one person's reservations take turns, without holding up rows that refer to the account.
     LOCK = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
     EXPIRE = "DELETE FROM person_reservations WHERE account = $1 AND expires_at <= $2";
-    RESERVED = "SELECT", SUMS, "FROM person_reservations WHERE account = $1 AND day = $2";
-    SPENT = "SELECT", SUMS, "FROM person_usage WHERE account = $1 AND day = $2";
+    /// This and the next are a `Spending` with only what limits count: the total of its tokens, and its cost.
+    RESERVED = "SELECT 0, coalesce(sum(tokens_in + tokens_out), 0)::bigint, 0, 0, 0, 0, coalesce(sum(cost_micros), 0)::bigint
+        FROM person_reservations WHERE account = $1 AND day = $2";
+    SPENT = "SELECT 0, coalesce(sum(tokens_in + tokens_out - coalesce(m.tokens, 0)), 0)::bigint, 0, 0, 0, 0,
+            coalesce(sum(u.cost_micros - coalesce(m.cost_micros, 0)), 0)::bigint
+        FROM person_usage u LEFT JOIN person_memory_usage m USING (account, day, model) WHERE account = $1 AND day = $2";
     RESERVE = "INSERT INTO person_reservations (id, account, day, tokens_in, tokens_out, cost_micros, expires_at)
         VALUES ({gen_random_uuid()|randomblob(16)}, $1, $2, $3, $4, $5, $6) RETURNING id";
     RENEW = "UPDATE person_reservations SET expires_at = $2 WHERE id = $1";
@@ -124,7 +134,15 @@ impl PersonUsageStore for dyn Database {
             tokens.cache_written,
             tokens.reasoning
         );
-        self.atomically("record a person's model usage", vec![totals, parts])
+        let memory = query!(
+            ADD_MEMORY,
+            usage.account,
+            usage.day,
+            usage.model,
+            usage.for_memory.tokens,
+            usage.for_memory.cost_micros
+        );
+        self.atomically("record a person's model usage", vec![totals, parts, memory])
             .await
             .map(drop)
     }

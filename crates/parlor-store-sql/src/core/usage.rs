@@ -10,8 +10,8 @@ use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::Slug;
 use parlor_ports::PortResult;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, ModelFailure, UsageAmount, UsageCorrection, UsageEntry, UsageStore,
-    entries_of,
+    BudgetDay, BudgetKey, BudgetPart, DailyLimits, ModelFailure, UsageAmount, UsageCorrection,
+    UsageEntry, UsageStore, entries_of,
 };
 use std::collections::BTreeMap;
 
@@ -34,6 +34,15 @@ statements! {
         VALUES ($1,", DAY, ", greatest(0, $3), greatest(0, $4))
         ON CONFLICT (world, day) DO UPDATE SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
     SPENT = "SELECT calls, tokens FROM llm_budgets WHERE world = $1 AND day =", DAY;
+    /// The same three for the other budgets.
+    RESERVE_PART = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
+        SELECT $1, $2, $3, $4, $7 WHERE $3 <= $5 AND $4 <= $6
+        ON CONFLICT (world, part, day) DO UPDATE SET calls = b.calls + $3, tokens = b.tokens + $4
+        WHERE b.calls + $3 <= $5 AND b.tokens + $4 <= $6";
+    CORRECT_PART = "INSERT INTO llm_budget_parts AS b (world, day, calls, tokens, part)
+        VALUES ($1, $2, greatest(0, $3), greatest(0, $4), $5)
+        ON CONFLICT (world, part, day) DO UPDATE SET calls = greatest(0, b.calls + $3), tokens = greatest(0, b.tokens + $4)";
+    SPENT_PART = "SELECT calls, tokens FROM llm_budget_parts WHERE world = $1 AND day = $2 AND part = $3";
     /// Inserts in key order, so that two processes can't deadlock.
     ADD = "INSERT INTO llm_usage AS u (world, day, model, counter, value)
         SELECT world, {day|unixepoch(day) / 86400}, model, counter, value
@@ -49,34 +58,65 @@ statements! {
         WHERE failed_at >= $1 ORDER BY failed_at DESC, model";
 }
 
+/// The world, if this is a world's budget for lines. Those are in `llm_budgets`, which earlier versions share.
+fn lines_of_world(of: &BudgetKey) -> Option<WorldKey<'_>> {
+    let world = of.world.as_ref().filter(|_| of.part == BudgetPart::Lines);
+    world.map(WorldKey)
+}
+
+/// The columns `world` and `part` of `llm_budget_parts`.
+fn part_key(of: &BudgetKey) -> (String, String) {
+    let world = of.world.as_ref().map(ToString::to_string);
+    (world.unwrap_or_default(), of.part.as_str().to_owned())
+}
+
 #[async_trait]
 impl UsageStore for dyn Database {
     async fn reserve(
         &self,
-        of: &BudgetDay,
+        of: &BudgetKey,
         want: UsageAmount,
         limits: DailyLimits,
     ) -> PortResult<bool> {
-        let reserve = query!(
-            RESERVE,
-            WorldKey(&of.world),
-            of.day,
-            want.calls,
-            want.tokens,
-            limits.calls_max.unwrap_or(u64::MAX),
-            limits.tokens_max.unwrap_or(u64::MAX)
-        );
+        let UsageAmount { calls, tokens } = want;
+        let calls_max = limits.calls_max.unwrap_or(u64::MAX);
+        let tokens_max = limits.tokens_max.unwrap_or(u64::MAX);
+        let reserve = if let Some(world) = lines_of_world(of) {
+            query!(RESERVE, world, of.day, calls, tokens, calls_max, tokens_max)
+        } else {
+            let (world, part) = part_key(of);
+            query!(
+                RESERVE_PART,
+                world,
+                of.day,
+                calls,
+                tokens,
+                calls_max,
+                tokens_max,
+                part
+            )
+        };
         self.changed("reserve part of a budget", reserve).await
     }
 
-    async fn correct(&self, of: &BudgetDay, by: UsageCorrection) -> PortResult<()> {
-        let correct = query!(CORRECT, WorldKey(&of.world), of.day, by.calls, by.tokens);
+    async fn correct(&self, of: &BudgetKey, by: UsageCorrection) -> PortResult<()> {
+        let correct = if let Some(world) = lines_of_world(of) {
+            query!(CORRECT, world, of.day, by.calls, by.tokens)
+        } else {
+            let (world, part) = part_key(of);
+            query!(CORRECT_PART, world, of.day, by.calls, by.tokens, part)
+        };
         self.execute("correct what is spent of a budget", correct)
             .await
     }
 
-    async fn spent(&self, of: &BudgetDay) -> PortResult<UsageAmount> {
-        let find = query!(SPENT, WorldKey(&of.world), of.day);
+    async fn spent(&self, of: &BudgetKey) -> PortResult<UsageAmount> {
+        let find = if let Some(world) = lines_of_world(of) {
+            query!(SPENT, world, of.day)
+        } else {
+            let (world, part) = part_key(of);
+            query!(SPENT_PART, world, of.day, part)
+        };
         let spent = self.row("read what is spent of a budget", find).await?;
         Ok(spent.unwrap_or_default())
     }

@@ -6,7 +6,7 @@ use super::sessions::{ann, at, ben};
 use futures::future::join_all;
 use parlor_model::{AccountId, ConversationId, TokenCount};
 use parlor_ports::person_usage::{
-    PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
+    MemorySpending, PersonLimits, PersonReservation, PersonUsage, ReserveResult, Spending,
 };
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -61,6 +61,7 @@ pub async fn reservations_at_once_stay_within_a_persons_budget(store: Arc<dyn St
         day,
         model: "openai:gpt-test".to_owned(),
         spent: amount + amount + amount,
+        for_memory: MemorySpending::default(),
     };
     assert_eq!(store.add_person_usage(&usage).await, Ok(()));
     assert_eq!(reserve(ann(), 90).await, ReserveResult::Spent);
@@ -81,10 +82,15 @@ fn usage(account: Uuid, model: &str, tokens: TokenCount) -> PersonUsage {
             tokens,
             cost_micros: 7,
         },
+        for_memory: MemorySpending {
+            tokens: 2,
+            cost_micros: 1,
+        },
     }
 }
 
-/// Also those of a guest, once they are handed over. A reservation learns what was spent before it.
+/// Also those of a guest, once they are handed over. A reservation learns what was spent before it, apart from what went
+/// into memory.
 pub async fn a_persons_tokens_add_up_with_their_parts(store: Arc<dyn Store>) {
     assert_eq!(store.add_guest(&guest(ann()), 9).await, Ok(true));
     let heir = made(&store, ben().as_u128(), "ben").await;
@@ -108,6 +114,10 @@ pub async fn a_persons_tokens_add_up_with_their_parts(store: Arc<dyn Store>) {
         expires_at: at(20),
     };
     cached.spent = cached.spent + cached.spent + cached.spent;
+    cached.for_memory = MemorySpending {
+        tokens: 6,
+        cost_micros: 3,
+    };
     let expected = Ok(vec![cached, plain]);
     assert_eq!(store.person_usage(Some(ben()), wanted.day).await, expected);
     assert_eq!(store.person_usage(None, wanted.day).await, expected);
@@ -115,7 +125,7 @@ pub async fn a_persons_tokens_add_up_with_their_parts(store: Arc<dyn Store>) {
     let Ok(ReserveResult::Reserved { taken, .. }) = reserved.await else {
         panic!("nothing limits him");
     };
-    assert_eq!((taken.tokens.total(), taken.cost_micros), (334, 28));
+    assert_eq!((taken.tokens.total(), taken.cost_micros), (326, 24));
 }
 
 /// A guest's conversations are paid by the account that they sign in to.

@@ -6,7 +6,8 @@ use chrono::NaiveDate;
 use parlor_model::TokenCount;
 use parlor_ports::store::Store;
 use parlor_ports::usage::{
-    BudgetDay, DailyLimits, ModelFailure, Usage, UsageAmount, UsageCorrection, UsageEntry,
+    BudgetDay, BudgetKey, BudgetPart, DailyLimits, ModelFailure, Usage, UsageAmount,
+    UsageCorrection, UsageEntry,
 };
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,9 +17,10 @@ fn may(n: u32) -> NaiveDate {
     NaiveDate::from_ymd_opt(2026, 5, n).expect("a day in May")
 }
 
-fn day(world: &str, n: u32) -> BudgetDay {
-    BudgetDay {
-        world: slug(world),
+fn day(world: &str, n: u32) -> BudgetKey {
+    BudgetKey {
+        world: Some(slug(world)),
+        part: BudgetPart::Lines,
         day: may(n),
     }
 }
@@ -47,7 +49,10 @@ fn entry(world: &str, n: u32, model: &str, calls: u64) -> UsageEntry {
     usage.failures.insert("timeout".to_owned(), 1);
     usage.latency.record(Duration::from_millis(120));
     UsageEntry {
-        of: day(world, n),
+        of: BudgetDay {
+            world: slug(world),
+            day: may(n),
+        },
         model: model.to_owned(),
         usage,
     }
@@ -91,16 +96,40 @@ pub async fn a_budget_is_never_overdrawn_by_many_at_once(store: Arc<dyn Store>) 
     assert_eq!(store.spent(&day("friends", 1)).await, Ok(amount(48, 80)));
 }
 
-/// Each day and each world has a budget of its own.
+/// Each day has separate budgets for each world, for the server, and for each part.
 pub async fn budgets_of_days_and_worlds_are_apart(store: Arc<dyn Store>) {
-    for of in [day("friends", 1), day("friends", 2), day("others", 1)] {
+    let mut budgets = vec![day("friends", 2), day("others", 1)];
+    for part in [
+        BudgetPart::Lines,
+        BudgetPart::Summaries,
+        BudgetPart::Embeddings,
+    ] {
+        for world in [Some(slug("friends")), None] {
+            budgets.push(BudgetKey {
+                world,
+                part,
+                day: may(1),
+            });
+        }
+    }
+
+    for of in budgets {
         assert_eq!(store.spent(&of).await, Ok(UsageAmount::default()));
         assert_eq!(
             store.reserve(&of, amount(10, 1), limits(10, 10)).await,
             Ok(true)
         );
+        assert_eq!(
+            store.reserve(&of, amount(1, 1), limits(10, 10)).await,
+            Ok(false)
+        );
+        let correction = UsageCorrection {
+            calls: -3,
+            tokens: 4,
+        };
+        assert_eq!(store.correct(&of, correction).await, Ok(()));
+        assert_eq!(store.spent(&of).await, Ok(amount(7, 5)));
     }
-    assert_eq!(store.spent(&day("friends", 2)).await, Ok(amount(10, 1)));
 }
 
 /// An unused reservation can be spent by others; usage beyond a reservation counts too.

@@ -100,7 +100,7 @@ pub(crate) async fn run(config: &Config, args: UsageArgs) -> anyhow::Result<Exit
         days: args.days,
         today: SystemClock.now().date_naive(),
     };
-    let report = usage::report(&*store, &limits, wanted).await?;
+    let report = usage::report(&*store, &limits, config.settings.daily_limits(), wanted).await?;
     store.close().await;
 
     if args.json {
@@ -195,6 +195,13 @@ fn lines(report: &UsageReport, terminal: Terminal, one_world: bool) -> Vec<Strin
         lines.push(format!(
             "budget of {} today (UTC): calls {}, tokens {}",
             terminal.bold(&budget.world),
+            share(&budget.calls),
+            share(&budget.tokens),
+        ));
+    }
+    if let Some(budget) = &report.server_budget {
+        lines.push(format!(
+            "budget of all worlds together today (UTC): calls {}, tokens {}",
             share(&budget.calls),
             share(&budget.tokens),
         ));
@@ -323,6 +330,7 @@ mod tests {
     #[test]
     fn a_table_is_aligned_and_names_what_failed() {
         let report = UsageReport {
+            server_budget: None,
             items: vec![item("gemini:gemini-3-flash", 1_000), item("ollama:x", 7)],
             budgets: vec![Budget {
                 world: "friends".to_owned(),

@@ -10,19 +10,21 @@
 
 {#await reports}
   <p class="soft">Asking …</p>
-{:then [{ items, tokensPerDayMax, costPerDayMax }, { budgets }]}
+{:then [{ items, tokensPerDayMax, costPerDayMax }, { budgets, serverBudget }]}
   {@const tokens = sum(items.map((item) => item.tokensIn + item.tokensOut))}
   {@const cost = sum(items.map((item) => item.cost))}
+  {@const countedTokens = tokens - sum(items.map((item) => item.tokensForMemory))}
+  {@const countedCost = cost - sum(items.map((item) => item.costForMemory))}
   <p>
     Today you have used {plural(tokens, 'token')} in {plural(sum(items.map((item) => item.calls)), 'call')}.
     {#if cost > 0}That cost {money(cost)}.{/if}
-    {#if tokensPerDayMax !== null}You have {plural(Math.max(0, tokensPerDayMax - tokens), 'token')} left.{/if}
-    {#if costPerDayMax !== null}You can still spend {money(Math.max(0, costPerDayMax - cost))}.{/if}
+    {#if tokensPerDayMax !== null}You have {plural(Math.max(0, tokensPerDayMax - countedTokens), 'token')} left.{/if}
+    {#if costPerDayMax !== null}You can still spend {money(Math.max(0, costPerDayMax - countedCost))}.{/if}
     {#if tokensPerDayMax === null && costPerDayMax === null}You have no limit of your own.{/if}
   </p>
   <p class="soft">
-    {#each budgets as budget (budget.world)}
-      {@const title = worlds.named(budget.world)?.title ?? budget.world}
+    {#each [...budgets, ...(serverBudget ? [{ ...serverBudget, world: '' }] : [])] as budget (budget.world)}
+      {@const title = budget.world === '' ? 'This server' : (worlds.named(budget.world)?.title ?? budget.world)}
       {#if budget.calls.left !== null}{`${title} has ${plural(budget.calls.left, 'call')} left for everybody. `}{/if}
       {#if budget.tokens.left !== null}{`${title} has ${plural(budget.tokens.left, 'token')} left for everybody. `}{/if}
     {/each}

@@ -9,7 +9,8 @@
   let failure = $state<string | null>(null);
   /** Budgets that limit something. */
   const budgets = $derived(
-    report?.budgets.filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null) ?? [],
+    [...(report?.serverBudget ? [{ ...report.serverBudget, world: 'All worlds together' }] : []), ...(report?.budgets ?? [])]
+      .filter(({ calls, tokens }) => calls.max !== null || tokens.max !== null),
   );
   const rows = $derived(report?.items.slice(0, ROWS_MAX) ?? []);
   const unpriced = $derived(report?.items.reduce((sum, { unpricedCalls }) => sum + unpricedCalls, 0) ?? 0);

@@ -64,6 +64,7 @@ pub(in crate::llm) fn summary_request(
         ),
         turns: vec![PromptTurn::new(TurnRole::User, asked)],
         tokens_out_max: limits.reply_tokens_max,
+        is_summary: true,
         ..ModelRequest::default()
     }
 }

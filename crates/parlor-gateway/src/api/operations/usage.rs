@@ -62,7 +62,7 @@ pub(crate) async fn model_usage(
         days,
         today: app.clock.now().date_naive(),
     };
-    let mut report = usage::report(&*app.store, &worlds, wanted).await?;
+    let mut report = usage::report(&*app.store, &worlds, app.models.daily_limits(), wanted).await?;
 
     let entered = app.entered(&viewer);
     let is_entered = |name: &str| entered.iter().any(|world| world.name.as_str() == name);

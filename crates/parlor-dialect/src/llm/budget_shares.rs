@@ -1,0 +1,98 @@
+//! Which daily budgets pay for a call. Each world has a set of them, and so has the server as a whole. A call needs room
+//! in both sets.
+
+use super::budget::{BudgetShare, DailyBudget, Ticket};
+use super::model::ModelError;
+use chrono::NaiveDate;
+use parlor_model::{Clock, Slug};
+use parlor_ports::PortError;
+use parlor_ports::usage::{DailyLimits, UsageStore};
+use std::sync::Arc;
+
+/// The budgets of one world, or of the server, in the order of [`BudgetShare::ALL`].
+pub(super) struct BudgetShares([DailyBudget; 4]);
+
+impl BudgetShares {
+    /// Creates budgets without limits. Without a `world` they are the server's.
+    pub(super) fn new(
+        world: Option<&Slug>,
+        store: &Arc<dyn UsageStore>,
+        clock: &Arc<dyn Clock>,
+    ) -> Self {
+        let budget = |share| DailyBudget::new(world.cloned(), share, store.clone(), clock.clone());
+        Self(BudgetShare::ALL.map(budget))
+    }
+
+    pub(super) fn set_limits(&self, limits: DailyLimits) {
+        self.0.iter().for_each(|budget| budget.set_limits(limits));
+    }
+
+    pub(super) fn of(&self, share: BudgetShare) -> &DailyBudget {
+        &self.0[share as usize]
+    }
+
+    /// See [`DailyBudget::flush`].
+    pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
+        for budget in &self.0 {
+            budget.flush(all).await?;
+        }
+        Ok(())
+    }
+}
+
+/// What one call has reserved in all its budgets. If it is dropped without being settled, all of that is returned.
+pub(super) struct CallTickets<'a> {
+    held: Vec<(&'a DailyBudget, Ticket)>,
+    /// The day that the call is charged to.
+    pub(super) day: NaiveDate,
+    /// How many requests it may make, at least 1.
+    pub(super) calls: u64,
+}
+
+impl<'a> CallTickets<'a> {
+    /// Reserves up to `calls` requests, and `tokens`, in each of the `budgets`.
+    ///
+    /// # Errors
+    /// The error of the first budget that refuses.
+    pub(super) async fn admit(
+        budgets: [&'a DailyBudget; 2],
+        calls: u64,
+        tokens: u64,
+    ) -> Result<Self, ModelError> {
+        let mut tickets = Self {
+            held: Vec::new(),
+            day: NaiveDate::default(),
+            calls,
+        };
+        for budget in budgets {
+            let ticket = budget.admit(tickets.calls, tokens).await?;
+            tickets.day = ticket.day;
+            tickets.calls = ticket.calls;
+            tickets.held.push((budget, ticket));
+        }
+        Ok(tickets)
+    }
+
+    /// Charges what the call has used.
+    pub(super) fn settle(mut self, calls: u64, tokens: u64) {
+        for (budget, ticket) in self.held.drain(..) {
+            budget.settle(&ticket, calls, tokens);
+        }
+    }
+
+    /// Charges all that was reserved, and at least one request with `tokens`.
+    pub(super) fn forfeit(mut self, tokens: u64) {
+        for (budget, ticket) in self.held.drain(..) {
+            let reserved = ticket.reserved;
+            budget.settle(&ticket, reserved.calls.max(1), reserved.tokens.max(tokens));
+        }
+    }
+}
+
+impl Drop for CallTickets<'_> {
+    fn drop(&mut self) {
+        for (budget, ticket) in &self.held {
+            budget.settle(ticket, 0, 0);
+        }
+    }
+}
