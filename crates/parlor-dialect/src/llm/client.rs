@@ -49,10 +49,16 @@ impl ClientSetup {
     pub(super) fn transport(&self, named: &NamedModel) -> Result<Transport, ClientBuildError> {
         let key = self.keys.of(named);
         if key.is_none() && named.is_official() {
-            return Err(ClientBuildError::NoKey {
-                model: named.name(),
-                variable: named.provider().key_variable(),
-            });
+            let (model, variable) = (named.name(), named.provider().key_variable());
+            if self.keys.is_withheld_from(named) {
+                let address = named.base();
+                return Err(ClientBuildError::KeyOfAnother {
+                    model,
+                    variable,
+                    address,
+                });
+            }
+            return Err(ClientBuildError::NoKey { model, variable });
         }
         Transport::new(named.clone(), key, &self.options.for_model(named))
     }

@@ -207,6 +207,9 @@ impl ErrorContext<'_> {
         let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
         let advice = match clue {
             Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
+            _ if kind == ModelFault::BadKey && self.key.is_none() => {
+                "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
+            }
             _ => advice(kind),
         };
 

@@ -36,6 +36,16 @@ pub enum ClientBuildError {
         model: String,
         variable: &'static str,
     },
+    /// The provider's official endpoint needs a key, and the one that is set belongs to another address.
+    #[error(
+        "{model} needs a key, and {variable} belongs to another address: put its key into a variable of its own, and \
+         add \"THAT_VARIABLE@{address}\" to the setting llm_keys"
+    )]
+    KeyOfAnother {
+        model: String,
+        variable: &'static str,
+        address: String,
+    },
     /// More models than one process may talk to.
     #[error("{0} models are in use already, which is the limit; name fewer different ones")]
     TooMany(usize),

@@ -36,6 +36,33 @@ impl ProviderKey {
         Ok(Self(text.to_owned()))
     }
 
+    /// Reads the key in `variable`, or in the file that the same variable with `_FILE` names, through `lookup`. Returns
+    /// it with the name of the variable that was set. Empty values count as unset.
+    pub fn from_lookup(
+        variable: &str,
+        lookup: impl Fn(&str) -> Option<String>,
+    ) -> Result<Option<(Self, String)>, KeyError> {
+        let file_variable = format!("{variable}_FILE");
+        let set = |name: &str| lookup(name).filter(|value| !value.trim().is_empty());
+        let (text, from) = match (set(variable), set(&file_variable)) {
+            (None, None) => return Ok(None),
+            (Some(_), Some(_)) => return Err(KeyError::Twice(variable.to_owned())),
+            (Some(text), None) => (text, variable.to_owned()),
+            (None, Some(file)) => {
+                let text = read_short(&file).map_err(|why| KeyError::File {
+                    variable: file_variable.clone(),
+                    file,
+                    why: why.to_string(),
+                })?;
+                (text, file_variable)
+            }
+        };
+        match Self::new(&text) {
+            Ok(key) => Ok(Some((key, from))),
+            Err(why) => Err(KeyError::Unusable { from, why }),
+        }
+    }
+
     /// The key itself, for the header that carries it or the private file that keeps it.
     pub fn expose(&self) -> &str {
         &self.0
@@ -74,13 +101,16 @@ impl fmt::Display for ProviderKey {
 #[derive(Debug, Clone, Default)]
 pub struct ProviderKeys {
     held: BTreeMap<Provider, KeyEntry>,
-    endpoint: Option<EndpointKey>,
+    /// The first entry for an address counts.
+    endpoints: Vec<EndpointKey>,
 }
 
 /// An endpoint that gets a key of its own, or none, in place of its provider's.
 #[derive(Debug, Clone)]
 struct EndpointKey {
     at: NamedModel,
+    /// The key is for every provider's API at that address.
+    is_for_any_api: bool,
     key: Option<ProviderKey>,
     from: String,
 }
@@ -89,6 +119,8 @@ struct EndpointKey {
 struct KeyEntry {
     key: ProviderKey,
     from: String,
+    /// The only addresses that get the key; `None` if it is not restricted.
+    only_for: Option<Vec<String>>,
 }
 
 /// Why the keys can't be read. Never includes a key.
@@ -107,35 +139,16 @@ pub enum KeyError {
         why: String,
     },
     #[error("{0} and {0}_FILE are both set; set one of them")]
-    Twice(&'static str),
+    Twice(String),
 }
 
 impl ProviderKeys {
-    /// Reads the keys through `lookup`, which returns an environment variable by name: each provider's
-    /// [`Provider::key_variable`], or the file named by the same variable with `_FILE`. Empty values count as unset,
-    /// and trailing line breaks in a file are trimmed.
+    /// Reads each provider's [`Provider::key_variable`] through `lookup`, which returns an environment variable by name.
     pub fn from_lookup(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, KeyError> {
         let mut keys = Self::default();
         for provider in Provider::ALL {
-            let variable = provider.key_variable();
-            let file_variable = format!("{variable}_FILE");
-            let set = |name: &str| lookup(name).filter(|value| !value.trim().is_empty());
-            let (text, from) = match (set(variable), set(&file_variable)) {
-                (None, None) => continue,
-                (Some(_), Some(_)) => return Err(KeyError::Twice(variable)),
-                (Some(text), None) => (text, variable.to_owned()),
-                (None, Some(file)) => {
-                    let text = read_short(&file).map_err(|why| KeyError::File {
-                        variable: file_variable.clone(),
-                        file,
-                        why: why.to_string(),
-                    })?;
-                    (text, file_variable)
-                }
-            };
-            match ProviderKey::new(&text) {
-                Ok(key) => keys = keys.with(provider, key, &from),
-                Err(why) => return Err(KeyError::Unusable { from, why }),
+            if let Some((key, from)) = ProviderKey::from_lookup(provider.key_variable(), &lookup)? {
+                keys = keys.with(provider, key, &from);
             }
         }
         Ok(keys)
@@ -144,7 +157,14 @@ impl ProviderKeys {
     #[must_use]
     pub fn with(mut self, provider: Provider, key: ProviderKey, from: &str) -> Self {
         let from = from.to_owned();
-        self.held.insert(provider, KeyEntry { key, from });
+        self.held.insert(
+            provider,
+            KeyEntry {
+                key,
+                from,
+                only_for: None,
+            },
+        );
         self
     }
 
@@ -152,20 +172,65 @@ impl ProviderKeys {
     #[must_use]
     pub fn with_endpoint(mut self, at: NamedModel, key: Option<ProviderKey>, from: &str) -> Self {
         let from = from.to_owned();
-        self.endpoint = Some(EndpointKey { at, key, from });
+        self.endpoints.push(EndpointKey {
+            at,
+            is_for_any_api: false,
+            key,
+            from,
+        });
         self
     }
 
+    /// Sends `key` to the address of `at`, through whichever API it is called.
+    #[must_use]
+    pub fn with_address(mut self, at: NamedModel, key: ProviderKey, from: &str) -> Self {
+        let (key, from) = (Some(key), from.to_owned());
+        self.endpoints.push(EndpointKey {
+            at,
+            is_for_any_api: true,
+            key,
+            from,
+        });
+        self
+    }
+
+    /// Sends the key of `provider` to the addresses of these models, and to no other.
+    pub fn restrict(&mut self, provider: Provider, to: &[NamedModel]) {
+        if let Some(held) = self.held.get_mut(&provider) {
+            held.only_for = Some(to.iter().map(NamedModel::base).collect());
+        }
+    }
+
+    /// True if the address of `model` has a key of its own, or is meant to get none.
+    pub fn has_endpoint(&self, model: &NamedModel) -> bool {
+        self.endpoint_of(model).is_some()
+    }
+
+    /// True if the key of the model's provider is set, but belongs to another address.
+    pub(super) fn is_withheld_from(&self, model: &NamedModel) -> bool {
+        self.of(model).is_none() && self.held.contains_key(&model.provider())
+    }
+
+    fn entry_of(&self, model: &NamedModel) -> Option<&KeyEntry> {
+        let held = self.held.get(&model.provider())?;
+        let addresses = held.only_for.as_ref();
+        addresses
+            .is_none_or(|addresses| addresses.contains(&model.base()))
+            .then_some(held)
+    }
+
     fn endpoint_of(&self, model: &NamedModel) -> Option<&EndpointKey> {
-        let endpoint = self.endpoint.as_ref();
-        endpoint.filter(|endpoint| endpoint.at.shares_endpoint_with(model))
+        self.endpoints.iter().find(|endpoint| {
+            endpoint.at.shares_endpoint_with(model)
+                || endpoint.is_for_any_api && model.is_at(&endpoint.at)
+        })
     }
 
     /// The key that is sent with requests to `model`.
     pub fn of(&self, model: &NamedModel) -> Option<&ProviderKey> {
         match self.endpoint_of(model) {
             Some(endpoint) => endpoint.key.as_ref(),
-            None => self.get(model.provider()),
+            None => self.entry_of(model).map(|held| &held.key),
         }
     }
 
@@ -173,7 +238,7 @@ impl ProviderKeys {
     pub fn origin_of(&self, model: &NamedModel) -> Option<&str> {
         match self.endpoint_of(model) {
             Some(endpoint) => Some(&endpoint.from),
-            None => self.origin(model.provider()),
+            None => self.entry_of(model).map(|held| held.from.as_str()),
         }
     }
 

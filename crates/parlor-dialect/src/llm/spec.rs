@@ -179,13 +179,22 @@ impl NamedModel {
     }
 
     /// True for an address without TLS. Only a server on the same machine or network is assumed to work without it.
-    pub(super) fn is_local(&self) -> bool {
+    pub fn is_local(&self) -> bool {
         self.base().starts_with("http://")
     }
 
     /// True if both are asked through the same API at the same address.
     pub fn shares_endpoint_with(&self, other: &Self) -> bool {
         self.provider == other.provider && self.base() == other.base()
+    }
+
+    /// True if this model's API is at the address that `other` names. An address without a path covers every API there.
+    pub(super) fn is_at(&self, other: &Self) -> bool {
+        let with_own_api = Self {
+            url: other.url.clone(),
+            ..self.clone()
+        };
+        with_own_api.base() == self.base()
     }
 
     /// Provider and model, without the address: `gemini:gemini-3.5-flash-lite`.

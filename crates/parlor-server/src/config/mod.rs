@@ -6,6 +6,7 @@
 pub mod bus_prefix;
 pub mod connected_model;
 mod dotenv;
+pub(crate) mod keys;
 mod known;
 mod people;
 mod redact;
@@ -24,7 +25,6 @@ use anyhow::Context;
 use figment::providers::{Format, Serialized};
 use figment::value::{Dict, Map, Value};
 use figment::{Figment, Metadata, Profile, Provider, Source};
-use parlor_dialect::llm::ProviderKeys;
 use parlor_gateway::auth::SignUp;
 use parlor_model::TokenPrice;
 use parlor_model::retention::{Retention, RetentionSetting};
@@ -126,6 +126,8 @@ pub struct Settings {
     pub llm_tokens_per_day_max: Option<u64>,
     /// Addresses of models that world files may name.
     pub llm_endpoints: Vec<String>,
+    /// Keys for single addresses of models, each as `VARIABLE@ADDRESS`. The variable holds the key.
+    pub llm_keys: Vec<String>,
     pub llm_local: LocalAddresses,
     /// The embedding model with which characters also recall lines by their meaning, written as in
     /// `llm`.
@@ -458,23 +460,6 @@ impl Config {
         metadata.is_some_and(|metadata| !is_default(metadata))
     }
 
-    /// The keys of language models, from the environment, `.env`, or the files that they name. An address that was
-    /// connected on the page gets only the key that was given with it.
-    ///
-    /// # Errors
-    /// Fails if a key can't be read or used. The message never contains a key.
-    pub fn keys(&self) -> anyhow::Result<ProviderKeys> {
-        let lookup = |name: &str| self.env.get(name).map(|(value, _)| value.clone());
-        let keys = ProviderKeys::from_lookup(lookup)?;
-        let Some(ConnectedModel { model, key }) = self.connected.clone() else {
-            return Ok(keys);
-        };
-        if model.is_at_home() && keys.get(model.provider()).is_some() {
-            return Ok(keys);
-        }
-        Ok(keys.with_endpoint(model, key, connected_model::ORIGIN))
-    }
-
     /// Where a variable was set.
     pub fn origin_of(&self, variable: &str) -> &'static str {
         self.env
@@ -541,6 +526,7 @@ impl Settings {
             llm_calls_per_day_max: None,
             llm_tokens_per_day_max: None,
             llm_endpoints: Vec::new(),
+            llm_keys: Vec::new(),
             embeddings: None,
             memory_tokens_max: None,
             llm_local: LocalAddresses {
@@ -691,7 +677,7 @@ impl Layer {
                 value.parse::<bool>().ok().map(Value::from)
             }
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
-            | "issuer.audience" => {
+            | "llm_keys" | "issuer.audience" => {
                 let items = value.split(',').map(str::trim);
                 let items: Vec<_> = items.filter(|item| !item.is_empty()).collect();
                 Some(Value::from(items))

@@ -1,6 +1,7 @@
 //! Connects a language model to a server while it runs.
 
 use crate::config::connected_model::ConnectedModel;
+use crate::config::keys::ANY_MODEL;
 use crate::config::{Config, LocalAddresses};
 use crate::process::catalogue::CatalogueFollower;
 use crate::process::model_slot::{ConfiguredModels, ModelSlot};
@@ -38,8 +39,6 @@ const REQUEST_PATHS: [&str; 7] = [
     "/api/generate",
     "/api/tags",
 ];
-/// Stands in for the model's name where only its address matters.
-const ANY_MODEL: &str = "any";
 
 /// The [`ModelConnector`] of a process.
 pub struct LiveConnector {

@@ -1,0 +1,188 @@
+//! Decides which address gets which key.
+//!
+//! Many servers share one API, and so one variable such as `OPENAI_API_KEY`. Its key was issued by only one of them, and
+//! must not reach the others.
+
+use super::{AUTO, Config, connected_model};
+use anyhow::Context;
+use parlor_dialect::llm::{ModelSpec, NamedModel, Provider, ProviderKey, ProviderKeys};
+
+/// Stands in for a model's name where only its address matters.
+pub(crate) const ANY_MODEL: &str = "any";
+
+impl Config {
+    /// The keys of language models, from the environment, `.env`, or the files that they name. An address that was
+    /// connected on the page gets only the key that was given with it.
+    ///
+    /// # Errors
+    /// Fails if a key can't be read or used. The message never contains a key.
+    pub fn keys(&self) -> anyhow::Result<ProviderKeys> {
+        let lookup = |name: &str| self.env.get(name).map(|(value, _)| value.clone());
+        let mut keys = ProviderKeys::from_lookup(lookup)?;
+
+        for entry in &self.settings.llm_keys {
+            let (variable, at) = parse_entry(entry)?;
+            let (key, from) = ProviderKey::from_lookup(variable, lookup)?.with_context(|| {
+                format!(
+                    "setting 'llm_keys': the variable for {} is not set",
+                    at.host()
+                )
+            })?;
+            keys = keys.with_address(at, key, &from);
+        }
+
+        if let Some(connected) = self.connected.clone()
+            && !(connected.model.is_at_home() && keys.get(connected.model.provider()).is_some())
+        {
+            keys = keys.with_endpoint(connected.model, connected.key, connected_model::ORIGIN);
+        }
+
+        for provider in Provider::ALL {
+            let owners = self.owners_of_key(provider, &keys);
+            keys.restrict(provider, &owners);
+        }
+        Ok(keys)
+    }
+
+    /// The addresses that get the key in the provider's own variable.
+    fn owners_of_key(&self, provider: Provider, keys: &ProviderKeys) -> Vec<NamedModel> {
+        let settings = &self.settings;
+        let needs_key =
+            |model: &NamedModel| model.provider() == provider && !keys.has_endpoint(model);
+        let named = |text: &str| {
+            text.parse::<ModelSpec>()
+                .ok()?
+                .named()
+                .cloned()
+                .filter(needs_key)
+        };
+        let at =
+            |address: Option<&str>| NamedModel::new(provider.as_str(), ANY_MODEL, address).ok();
+        let home = at(None);
+        let embeddings = settings.embeddings.as_deref().and_then(named);
+
+        let main = match settings.llm.as_str() {
+            AUTO => home.clone().filter(|_| provider == Provider::Gemini),
+            text => named(text),
+        };
+        if let Some(main) = main {
+            // A local server rarely needs a key, while a provider's own address always does.
+            let hosted = embeddings
+                .filter(|model| main.is_local() && model.is_at_home() && !model.is_local());
+            return vec![hosted.unwrap_or(main)];
+        }
+
+        // Of several other addresses, nothing tells which one has issued the key.
+        let listed = settings
+            .llm_endpoints
+            .iter()
+            .filter_map(|address| at(Some(address)));
+        let mut others: Vec<_> = listed.filter(needs_key).chain(embeddings).collect();
+        others.retain(|model| !model.is_at_home());
+        if others.iter().any(|model| model.base() != others[0].base()) {
+            others.clear();
+        }
+        others.extend(home);
+        others
+    }
+}
+
+/// Parses an entry of `llm_keys`. The error doesn't quote it, in case somebody has written the key itself there.
+fn parse_entry(entry: &str) -> anyhow::Result<(&str, NamedModel)> {
+    let parsed = entry.split_once('@').and_then(|(variable, address)| {
+        let at = NamedModel::new(Provider::OpenAi.as_str(), ANY_MODEL, Some(address)).ok()?;
+        let is_name = variable
+            .chars()
+            .all(|c| c.is_ascii_alphanumeric() || c == '_');
+        (is_name && !variable.is_empty()).then_some((variable, at))
+    });
+    parsed.context(
+        "setting 'llm_keys': write the name of a variable, '@' and an address, such as \
+         \"EMBEDDINGS_KEY@https://embeddings.example.org/v1\"",
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ROUTER: &str = "openai:m@https://router.example/v1";
+    const LOCAL: &str = "openai:m@http://127.0.0.1:9/v1";
+    const OTHER: &str = "openai:m@https://other.example/v1";
+    const HOME: &str = "openai:m";
+
+    /// The keys that these settings send to `ROUTER`, `LOCAL`, `OTHER` and `HOME`, with `-` for none.
+    fn sent(settings: &str) -> anyhow::Result<String> {
+        let dir = tempfile::tempdir()?;
+        let mut config = Config::embedded(dir.path(), &[settings.to_owned()])?;
+        let variables = [("OPENAI_API_KEY", "shared"), ("OWN", "own")];
+        let variables = variables.map(|(name, key)| (name.to_owned(), (key.to_owned(), ".env")));
+        config.env = variables.into();
+
+        let keys = config.keys()?;
+        let sent = [ROUTER, LOCAL, OTHER, HOME].map(|model| {
+            let spec: ModelSpec = model.parse().unwrap();
+            keys.of(spec.named().unwrap())
+                .map_or("-", ProviderKey::expose)
+        });
+        Ok(sent.join(" "))
+    }
+
+    #[test]
+    fn a_key_goes_only_to_the_address_that_it_belongs_to() {
+        let listed = "llm_endpoints = ['https://other.example']";
+        for (settings, expected) in [
+            (
+                format!("llm = '{ROUTER}'\nembeddings = '{LOCAL}'\n{listed}"),
+                "shared - - -",
+            ),
+            (
+                format!("llm = '{HOME}'\nembeddings = '{LOCAL}'"),
+                "- - - shared",
+            ),
+            (
+                format!("llm = '{LOCAL}'\nembeddings = '{HOME}'"),
+                "- - - shared",
+            ),
+            (
+                format!("llm = '{LOCAL}'\nembeddings = '{OTHER}'"),
+                "- shared - -",
+            ),
+            (
+                format!("llm = 'ollama:m'\nembeddings = '{OTHER}'"),
+                "- - shared shared",
+            ),
+            (listed.to_owned(), "- - shared shared"),
+            (format!("embeddings = '{LOCAL}'\n{listed}"), "- - - shared"),
+            (
+                format!(
+                    "llm = '{ROUTER}'\nllm_keys = ['OWN@https://other.example', 'OWN@https://api.openai.com/v1']"
+                ),
+                "shared - own own",
+            ),
+            (
+                format!("llm = '{ROUTER}'\nllm_keys = ['OWN@https://router.example/v1']"),
+                "own - - shared",
+            ),
+        ] {
+            assert_eq!(sent(&settings).unwrap(), expected, "{settings}");
+        }
+    }
+
+    #[test]
+    fn a_wrong_entry_is_refused_without_being_quoted() {
+        for entry in [
+            "sk_secret",
+            "sk-secret@https://other.example",
+            "sk_secret@https://other.example",
+        ] {
+            let error = sent(&format!("llm_keys = ['{entry}']"))
+                .unwrap_err()
+                .to_string();
+            assert!(
+                error.contains("llm_keys") && !error.contains("secret"),
+                "{error}"
+            );
+        }
+    }
+}
