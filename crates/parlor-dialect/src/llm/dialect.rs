@@ -38,7 +38,7 @@ enum ModelChoice {
     /// No model is named anywhere.
     Nobody,
     Model(Arc<dyn Model>),
-    /// A model is named but can't be used, for this reason.
+    /// A model is named but can't be used, for this reason. Usually its key is missing.
     Missing(String),
 }
 
@@ -146,7 +146,10 @@ impl LlmDialect {
     ) -> PortResult<Utterance> {
         let model = match self.choice_for(&prompt.speaker) {
             ModelChoice::Model(model) => model,
-            ModelChoice::Missing(why) => return Err(PortError::terminal("language model", why)),
+            ModelChoice::Missing(why) => {
+                let error = PortError::terminal("language model", why);
+                return Err(error.with_state(AnswerState::BadKey));
+            }
             ModelChoice::Nobody => {
                 return Err(PortError::terminal("language model", "none is named"));
             }
@@ -304,7 +307,13 @@ impl LlmDialect {
     fn failed(&self, error: ModelError, prompt: &Prompt) -> PortError {
         use ModelFault::{BadRequest, BudgetSpent, Garbage, Refused, TooLong};
         let state = match error.kind {
+            // Parlor's own budgets refuse a call before it makes any request.
+            BudgetSpent if error.requests > 0 => AnswerState::NoCredit,
             BudgetSpent => AnswerState::OutOfBudget,
+            ModelFault::BadKey => AnswerState::BadKey,
+            ModelFault::UnknownModel => AnswerState::UnknownModel,
+            ModelFault::RateLimited => AnswerState::RateLimited,
+            TooLong | BadRequest => AnswerState::BadRequest,
             Refused | Garbage => AnswerState::Refused,
             ModelFault::Timeout => AnswerState::TooSlow,
             _ => AnswerState::Unavailable,
@@ -313,7 +322,7 @@ impl LlmDialect {
         let recurs = matches!(error.kind, Refused | Garbage | TooLong | BadRequest);
         let holds_up_others =
             is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
-        let is_unpaid = holds_up_others && state == AnswerState::OutOfBudget;
+        let is_unpaid = holds_up_others && error.kind == BudgetSpent;
         let objection = tools::objection(&error, prompt);
         let has_no_stand_in = prompt.form().is_some_and(ReplyForm::needs_model);
         let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;

@@ -47,6 +47,8 @@ pub(crate) enum ServerFrame<'a> {
     Status {
         session_id: ConversationId,
         state: AnswerState,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        cause: Option<AnswerState>,
         message: &'static str,
         over: bool,
     },
@@ -116,6 +118,21 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         AnswerState::OutOfBudget => {
             "The budget for the model is spent. Try again tomorrow, or ask whoever runs this server."
         }
+        AnswerState::BadKey => {
+            "The key for the model is wrong or missing. Whoever runs this server has to enter one that the provider accepts."
+        }
+        AnswerState::UnknownModel => {
+            "The provider doesn't know this model. Whoever runs this server has to choose another one."
+        }
+        AnswerState::NoCredit => {
+            "The account at the model's provider has no credit or quota left. Whoever runs this server can add some, or change the model."
+        }
+        AnswerState::RateLimited => {
+            "The model's provider wants fewer requests. Try again in a minute."
+        }
+        AnswerState::BadRequest => {
+            "The model's provider rejected the request. Whoever runs this server finds the reason under Operations."
+        }
     }
 }
 
@@ -135,7 +152,8 @@ impl<'a> ServerFrame<'a> {
     pub(crate) fn status(session_id: ConversationId, state: AnswerState, over: bool) -> Self {
         Self::Status {
             session_id,
-            state,
+            state: state.general(),
+            cause: state.cause(),
             message: state_in_words(state),
             over,
         }

@@ -205,8 +205,38 @@ pub enum AnswerState {
     Refused,
     /// The model can't be reached, or is not accepting requests.
     Unavailable,
-    /// The daily budget is spent: the person's, the world's, or the one at the provider.
+    /// A daily budget is spent: the person's, the world's or the server's.
     OutOfBudget,
+    /// The provider rejects the key, or there is none.
+    BadKey,
+    /// The provider has no such model.
+    UnknownModel,
+    /// The account at the provider has no credit or quota left.
+    NoCredit,
+    /// The provider wants fewer requests.
+    RateLimited,
+    /// The provider rejects the request itself.
+    BadRequest,
+}
+
+impl AnswerState {
+    /// The state that clients are told. They get the more exact states as a separate cause, because they may know only
+    /// the others.
+    #[must_use]
+    pub fn general(self) -> Self {
+        match self {
+            Self::BadKey | Self::UnknownModel | Self::RateLimited | Self::BadRequest => {
+                Self::Unavailable
+            }
+            Self::NoCredit => Self::OutOfBudget,
+            other => other,
+        }
+    }
+
+    /// This state, if it is more exact than [`Self::general`].
+    pub fn cause(self) -> Option<Self> {
+        (self != self.general()).then_some(self)
+    }
 }
 
 fn is_zero(order: &u32) -> bool {

@@ -51,7 +51,7 @@ export abstract class Talk {
   rewriting = $state.raw<{ line: string; text: string; isAtSeam?: boolean } | null>(null);
   /** Why an answer is late, missing or not the model's, in words for the user. */
   trouble = $state<string | null>(null);
-  /** The server's code for that state, such as `slow`. */
+  /** The server's most exact code for that state, such as `slow` or `bad_key`. */
   troubleState = $state<string | null>(null);
   /** What was refused, in words for the user. */
   failure = $state<string | null>(null);
@@ -269,7 +269,7 @@ export abstract class Talk {
         this.#writes(frame);
         break;
       case 'status':
-        this.troubleState = frame.state;
+        this.troubleState = frame.cause ?? frame.state;
         this.trouble = frame.state === 'writing' || (frame.state === 'stopped' && !this.tellsStop(frame.over)) ? null : frame.message;
         if (frame.over) {
           this.#stoppedAnswers = this.typing?.text ? this.typing.answers : null;

@@ -9,6 +9,7 @@
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
+  import ConnectButton from '../model/ConnectButton.svelte';
   import Names from '../Names.svelte';
   import FalseAlarm from './FalseAlarm.svelte';
   import HelpNote from './HelpNote.svelte';
@@ -26,6 +27,8 @@
 
   const FACE = '2.25rem';
   const DAY_MS = 86_400_000;
+  /** The states that the operator can end in *Connect a model*. */
+  const FOR_THE_OPERATOR = new Set(['bad_key', 'unknown_model', 'no_credit', 'bad_request', 'out_of_budget']);
 
   let log: Log | undefined = $state();
   /** The line whose tools are open, and the line that is being acted on. */
@@ -131,6 +134,7 @@
         {#if last && !talk.isBusy && talk.allows(remedy, last)}
           <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
         {/if}
+        {#if FOR_THE_OPERATOR.has(talk.troubleState ?? '')}<ConnectButton hasModel />{/if}
       </li>
     {/if}
   {/snippet}

@@ -242,18 +242,18 @@ async fn two_unusable_replies_cause_a_fallback_even_if_lines_wait() {
 #[tokio::test]
 async fn a_failing_model_falls_back_or_lets_the_line_wait() {
     let waits = WORLD.replace("[llm]", "[llm]\non_failure = \"wait\"");
-    for fault in [
-        Fault::Status(500),
-        Fault::Status(401),
-        Fault::Status(404),
-        Fault::Reset,
+    for (fault, state) in [
+        (Fault::Status(500), AnswerState::Unavailable),
+        (Fault::Status(401), AnswerState::BadKey),
+        (Fault::Status(404), AnswerState::UnknownModel),
+        (Fault::Reset, AnswerState::Unavailable),
     ] {
         let provider = FakeProvider::start().await;
         provider.fail(Script::new(1).share(fault.clone(), 1.0));
 
         assert_eq!(
             say(WORLD, &provider, Provider::OpenAi).await,
-            scripted(Some(AnswerState::Unavailable)),
+            scripted(Some(state)),
             "{fault:?}"
         );
         let error = say(&waits, &provider, Provider::OpenAi).await.unwrap_err();
@@ -337,7 +337,7 @@ async fn a_model_without_its_key_falls_back_and_says_so() {
 
     let said = dialects.get("voice").unwrap().speak(&ross(&source)).await;
 
-    assert_eq!(said, scripted(Some(AnswerState::Unavailable)));
+    assert_eq!(said, scripted(Some(AnswerState::BadKey)));
     assert_eq!(provider.count(), 0);
 }
 

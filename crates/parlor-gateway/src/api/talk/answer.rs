@@ -31,6 +31,11 @@ pub(crate) struct AnsweredLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,
+    /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
+    /// `bad_request`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    cause: Option<AnswerState>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
@@ -51,6 +56,11 @@ pub(crate) struct AnsweredRoomLine {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>)]
     state: Option<AnswerState>,
+    /// The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
+    /// `bad_request`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>)]
+    cause: Option<AnswerState>,
     /// The same in a sentence for the person.
     #[serde(skip_serializing_if = "Option::is_none")]
     message: Option<&'static str>,
@@ -107,12 +117,15 @@ fn body(
     let answers: Vec<_> = awaited.answers.into_iter().map(ShownLine::from).collect();
     let answer = answers.first().cloned();
     let message = state.map(state_in_words);
+    let cause = state.and_then(AnswerState::cause);
+    let state = state.map(AnswerState::general);
 
     match form {
         TalkForm::Chat => Json(AnsweredLine {
             line: line.into(),
             answer: answer.map(Into::into),
             state,
+            cause,
             message,
         })
         .into_response(),
@@ -121,6 +134,7 @@ fn body(
             answer: answer.map(Into::into),
             answers: answers.into_iter().map(Into::into).collect(),
             state,
+            cause,
             message,
         })
         .into_response(),

@@ -85,6 +85,15 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
     let remedy = match cause.state() {
         AnswerState::OutOfBudget => "the budget for its model is spent; try again tomorrow",
         AnswerState::TooSlow => "its model is too slow; raise the server's llm_timeout",
+        AnswerState::BadKey => {
+            "the key for its model is wrong or missing; give the server one that the provider accepts"
+        }
+        AnswerState::UnknownModel => {
+            "the provider doesn't know its model; give the server another one"
+        }
+        AnswerState::NoCredit => {
+            "the account at its model's provider has no credit or quota left; add some"
+        }
         _ => "try again in a moment",
     };
     let detail = format!("'{character}' finds no words just now: {remedy}");
