@@ -1,7 +1,7 @@
 //! Checks in SQLite's query plans that hot queries use an index.
 
 use crate::bots::feeds;
-use crate::core::{changes, commit, inspect, library, outbox, recall, scenes, words};
+use crate::core::{changes, commit, conversations, inspect, outbox, recall, scenes, words};
 use crate::migrate;
 use parlor_model::{ConversationId, ConversationStatus, MessageId, Slug};
 use parlor_ports::feeds::PostFilter;
@@ -104,19 +104,19 @@ fn the_log_is_read_by_index_from_a_position() {
 #[test]
 fn lists_of_messages_are_read_by_index_from_a_position() {
     assert_indexed(
-        &library::messages_query(),
+        &conversations::messages_query(),
         "messages_by_conversation (conversation=? AND rowid>?)",
     );
     assert_indexed(
-        &library::world_messages_query(),
+        &conversations::world_messages_query(),
         "messages_by_world (world=? AND rowid<?)",
     );
     assert_indexed(
-        library::SEQ_OF_ORDER,
+        conversations::SEQ_OF_ORDER,
         "messages_by_conversation (conversation=?)",
     );
     assert_indexed(
-        library::SEQ_OF_MESSAGE,
+        conversations::SEQ_OF_MESSAGE,
         "messages_by_conversation (conversation=?)",
     );
 }
@@ -151,7 +151,10 @@ fn lists_of_conversations_are_read_by_index_from_a_position() {
         ),
     ];
     for (filter, index) in cases {
-        assert_indexed(&library::conversations_query(&filter, None, 10).0, index);
+        assert_indexed(
+            &conversations::conversations_query(&filter, None, 10).0,
+            index,
+        );
     }
 }
 
@@ -222,7 +225,7 @@ fn conversations_with_a_participant_are_searched_from_the_newest_on() {
         participant: Some("Ross".to_owned()),
         ..ConversationFilter::default()
     };
-    let plan = plan(&library::conversations_query(&filter, None, 10).0);
+    let plan = plan(&conversations::conversations_query(&filter, None, 10).0);
     assert!(
         plan.contains("conversations_by_world (world=? AND rowid<?)"),
         "{plan}"

@@ -1,6 +1,6 @@
 //! The pace of a world, as people set it.
 
-use crate::core::upkeep::lock_world;
+use crate::core::admin::lock_world;
 use crate::parameter::query;
 use crate::row::{bigint, first, pace_from_micros};
 use crate::store::PostgresStore;

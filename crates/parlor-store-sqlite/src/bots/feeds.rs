@@ -2,7 +2,7 @@
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_COLUMNS};
 use crate::core::commit::{self, EncodedStep};
-use crate::core::library::{one_more, page};
+use crate::core::conversations::{one_more, page};
 use crate::decode::decode;
 use crate::fault::Result;
 use crate::parameter::params;

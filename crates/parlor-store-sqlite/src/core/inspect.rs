@@ -27,7 +27,7 @@ const LATENCY: usize = MESSAGE_COLUMNS + 3;
 pub(crate) const AMONG_NEWEST: &str = "SELECT seq FROM
      (SELECT seq, id FROM messages WHERE seq < 4611686018427387904 ORDER BY seq DESC LIMIT ?2) WHERE id = ?1";
 /// Finds a message's `seq` within its conversation.
-pub(crate) const IN_CONVERSATION: &str = crate::core::library::SEQ_OF_MESSAGE;
+pub(crate) const IN_CONVERSATION: &str = crate::core::conversations::SEQ_OF_MESSAGE;
 /// The next line after a position in a conversation.
 pub(crate) const NEXT: &str = "SELECT created_at, legs FROM messages
      WHERE conversation = ?1 AND seq > ?2 AND kind = 0 ORDER BY seq LIMIT 1";

@@ -1,7 +1,7 @@
 //! Recall of older lines, for scenes and for searches.
 
 use crate::codec::{self, CONTEXT, MESSAGE, MESSAGE_AUDIENCE, first};
-use crate::core::library;
+use crate::core::conversations;
 use crate::core::words::{self, IndexBatch, PART};
 use crate::fault::Result;
 use crate::parameter::params;
@@ -185,7 +185,7 @@ fn counted_everywhere(
 fn with_conversations(conn: &Connection, page: Page<Message>) -> Result<Page<SearchResult>> {
     let mut items = Vec::with_capacity(page.items.len());
     for message in page.items {
-        if let Some(conversation) = library::find(conn, message.conversation_id)? {
+        if let Some(conversation) = conversations::find(conn, message.conversation_id)? {
             items.push(SearchResult {
                 message,
                 conversation,

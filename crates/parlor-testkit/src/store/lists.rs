@@ -1,4 +1,4 @@
-//! Rules of the library: lists, pages, filters.
+//! Rules for listing conversations and messages: pages and filters.
 
 use super::fixture::{
     all_conversations, all_messages, apply, comment, conversation, line, open, say, say_last, slug,

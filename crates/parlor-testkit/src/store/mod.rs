@@ -13,6 +13,7 @@
 
 mod accounts;
 mod acquaintances;
+mod admin;
 mod belongings;
 mod catalogue;
 mod companions;
@@ -44,12 +45,12 @@ mod sessions;
 mod shared;
 mod talks;
 mod travel;
-mod upkeep;
 mod usage;
 mod values;
 
 pub use accounts::*;
 pub use acquaintances::*;
+pub use admin::*;
 pub use belongings::*;
 pub use catalogue::*;
 pub use companions::*;
@@ -80,7 +81,6 @@ pub use sessions::*;
 pub use shared::*;
 pub use talks::*;
 pub use travel::*;
-pub use upkeep::*;
 pub use usage::*;
 pub use values::*;
 

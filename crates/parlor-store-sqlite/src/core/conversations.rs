@@ -1,4 +1,4 @@
-//! Read queries: paged lists.
+//! Reads conversations and their messages, a page at a time.
 
 use crate::codec::{self, CONTEXT, CONVERSATION, MESSAGE, first, message_with_context};
 use crate::decode::{self, decode};

@@ -1,10 +1,10 @@
-//! Maintenance operations for operators and the gateway.
+//! Administration of the store: its identity, migrations and health, and the commands of operators.
 
 use crate::backup;
 use crate::codec::first;
 use crate::core::commit;
+use crate::core::conversations;
 use crate::core::happenings::{PAUSED, RESUMED};
-use crate::core::library;
 use crate::decode::decode;
 use crate::fault::Result;
 use crate::migrate;
@@ -176,7 +176,7 @@ fn close_conversation(
     if let Some((seq, world, exchanges)) = found {
         commit::close(tx, seq, world, exchanges, now)?;
     }
-    library::find(tx.conn, id)
+    conversations::find(tx.conn, id)
 }
 
 fn set_paused(tx: &mut Tx<'_>, world: &Slug, paused: bool, now: DateTime<Utc>) -> Result<()> {

@@ -1,4 +1,4 @@
-//! Read queries for conversations and messages.
+//! Reads conversations and their messages, a page at a time.
 
 use crate::connection::TimedConnection;
 use crate::decode::decode;

@@ -1,4 +1,4 @@
-//! Rules of the maintenance operations for operators and the gateway.
+//! Rules for the administration of a store: migrations, health, and the commands of operators.
 
 use super::fixture::{apply, at, conversation, log, open, say, say_last, slug, stored, talk};
 use chrono::TimeDelta;

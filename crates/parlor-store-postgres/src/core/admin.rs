@@ -1,4 +1,4 @@
-//! Maintenance operations for operators and commands.
+//! Administration of the store: its identity, migrations and health, and the commands of operators.
 
 use crate::connection::TimedConnection;
 use crate::core::batch::{self, OutboxPart};
