@@ -202,14 +202,7 @@ impl DispatcherRole {
 
         let sessions: Vec<_> = lines.iter().map(|line| line.session).collect();
         let characters: Vec<_> = ends.iter().filter_map(answering_character).collect();
-        let store = runner.store();
-        let began = runner.clock().now();
-        let started = Instant::now();
-        let appended = runner
-            .retry_forever("append", || store.append_lines(lines.clone()))
-            .await;
-        let took = started.elapsed();
-        record_spans(&ends, &CommitTiming { began, took });
+        let appended = self.append(&lines, &ends).await;
 
         if runner.outbox_is_the_durability() {
             runner.sent(rows);
@@ -217,6 +210,36 @@ impl DispatcherRole {
         ends.extend(rewritten);
         lane.end([], ends).await;
 
+        let by_session = self.record_stored(sessions, characters, appended);
+        if !by_session.is_empty() {
+            // Storing never waits for delivery: a holder that misses lines finds them in the store.
+            let _ = stored.try_send(by_session);
+        }
+    }
+
+    /// Stores the lines, retrying until that succeeds, and records the commit in the traces of their deliveries.
+    async fn append(&self, lines: &[NewLine], ends: &[(Delivery, Verdict)]) -> Vec<AppendResult> {
+        let runner = &self.parts.runner;
+        let store = runner.store();
+        let began = runner.clock().now();
+        let started = Instant::now();
+        let appended = runner
+            .retry_forever("append", || store.append_lines(lines.to_vec()))
+            .await;
+        let took = started.elapsed();
+        record_spans(ends, &CommitTiming { began, took });
+        appended
+    }
+
+    /// Logs and counts the lines that were added, and returns all stored lines by session. The three lists have one
+    /// item for each line, in the same order.
+    fn record_stored(
+        &self,
+        sessions: Vec<ConversationId>,
+        characters: Vec<Slug>,
+        appended: Vec<AppendResult>,
+    ) -> LinesBySession {
+        let runner = &self.parts.runner;
         let mut by_session = LinesBySession::new();
         let mut added = 0;
         for ((session, character), appended) in sessions.into_iter().zip(characters).zip(appended) {
@@ -231,11 +254,7 @@ impl DispatcherRole {
             }
         }
         runner.traffic.stored(&self.options.world, added);
-
-        if !by_session.is_empty() {
-            // Storing never waits for delivery: a holder that misses lines finds them in the store.
-            let _ = stored.try_send(by_session);
-        }
+        by_session
     }
 }
 

@@ -28,7 +28,7 @@ use crate::worker::character::{Concurrency, Lane};
 use futures::future::OptionFuture;
 use parlor_model::{ConversationId, OutboxRow, Slug};
 use parlor_ports::PortError;
-use parlor_ports::bus::{Bus, Delivery, Verdict};
+use parlor_ports::bus::{Bus, Delivery, Subscription, Verdict};
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -115,21 +115,7 @@ impl ResponderWorker {
             in_flight: HashMap::new(),
         };
 
-        let ended = loop {
-            if queue.is_output_closed() {
-                let why = "their writer or publisher has stopped";
-                break Err(PortError::terminal("can't deliver answers", why));
-            }
-            tokio::select! {
-                () = cancel.cancelled() => break Ok(()),
-                Some(done) = queue.tasks.join_next_with_id() => queue.next(done).await,
-                deliveries = subscription.next(batch_max) => match deliveries {
-                    Ok(deliveries) => queue.take(deliveries).await,
-                    Err(_) if cancel.is_cancelled() => break Ok(()),
-                    Err(error) => break Err(error),
-                },
-            }
-        };
+        let ended = queue.run(&mut *subscription, batch_max, &cancel).await;
 
         queue.end().await;
         if let Some(Err(error)) = OptionFuture::from(publisher).await {
@@ -157,6 +143,30 @@ struct SessionQueue {
 }
 
 impl SessionQueue {
+    /// Takes deliveries and starts their answers, until it is cancelled or can no longer receive or deliver.
+    async fn run(
+        &mut self,
+        subscription: &mut dyn Subscription,
+        batch_max: usize,
+        cancel: &CancellationToken,
+    ) -> Result<(), PortError> {
+        loop {
+            if self.is_output_closed() {
+                let why = "their writer or publisher has stopped";
+                return Err(PortError::terminal("can't deliver answers", why));
+            }
+            tokio::select! {
+                () = cancel.cancelled() => return Ok(()),
+                Some(done) = self.tasks.join_next_with_id() => self.next(done).await,
+                deliveries = subscription.next(batch_max) => match deliveries {
+                    Ok(deliveries) => self.take(deliveries).await,
+                    Err(_) if cancel.is_cancelled() => return Ok(()),
+                    Err(error) => return Err(error),
+                },
+            }
+        }
+    }
+
     async fn take(&mut self, deliveries: Vec<Delivery>) {
         self.lane.count_received(&deliveries);
         let mut refused = Vec::new();

@@ -312,19 +312,10 @@ impl RoomApi for RoomService {
                 return Err(ChatError::CharacterLeft.into());
             }
 
-            let mut to = Vec::new();
-            for who in &line.to {
-                let other = find_seat(rules, room, who)?;
-                if other != seat && !to.contains(&other) {
-                    to.push(other);
-                }
-            }
-
+            let to = addressed_seats(rules, room, seat, &line.to)?;
             local.note_connections(room, host.id);
             RoomRules::set_standing(room, seat, MemberStanding::Seated);
-            let is_present =
-                |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_present);
-            if line.whisper && !to.iter().any(is_present) {
+            if line.whisper && !is_any_present(room, &to) {
                 return Err(impossible("none of those you whisper to is at the table"));
             }
 
@@ -609,6 +600,29 @@ pub(super) fn find_seat(
             Err(RoomError::AmbiguousMember { text, members })
         }
     }
+}
+
+/// The seats of the members that `names` refer to, without duplicates and without the speaker's own.
+fn addressed_seats(
+    rules: &RoomRules,
+    room: &Room,
+    speaker: SeatNumber,
+    names: &[String],
+) -> Result<Vec<SeatNumber>, RoomError> {
+    let mut seats = Vec::new();
+    for name in names {
+        let seat = find_seat(rules, room, name)?;
+        if seat != speaker && !seats.contains(&seat) {
+            seats.push(seat);
+        }
+    }
+    Ok(seats)
+}
+
+fn is_any_present(room: &Room, seats: &[SeatNumber]) -> bool {
+    seats
+        .iter()
+        .any(|seat| room.member(*seat).is_some_and(RoomMember::is_present))
 }
 
 /// The code of an invitation that may be given as a link.

@@ -10,8 +10,8 @@ use crate::talk::room_turn::{AGAIN_AFTER, TurnWriter};
 use parlor_engine::rooms::{Interruption, Rewording, RoomRules};
 use parlor_model::LineChanges;
 use parlor_model::plot::LinePlot;
-use parlor_model::room::{Room, RoomLine, RoomTurn};
-use parlor_model::{AnswerState, EventId};
+use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn};
+use parlor_model::{AnswerState, EventId, MessageId};
 use parlor_ports::rooms::RoomError;
 use parlor_ports::talk::connection::TalkUpdate;
 use parlor_ports::talk::turn::{TurnEnd, TurnWords};
@@ -153,34 +153,24 @@ impl RoomHost {
             send(state, false);
         }
 
-        if let Some(line) = turn.rewrites {
-            let words = Rewording {
-                text: &said.text,
-                is_scripted: said.is_scripted,
-                fallback: said.fallback,
-            };
-            let locked = local.lock().await;
-            let settled = locked.change_line(line, |room, line| {
-                let rewritten = RoomRules::if_current(room, turn, |room| {
-                    RoomRules::settle_rewrite(room, turn.id, line, words)
-                });
-                // Keep the stricter privacy, because the line's other versions can be selected again.
-                let drawn_from = drawn_from.max(line.drawn_from);
-                Ok(rewritten.map(|mut line| {
-                    line.changes.add_plot(said.plot.clone());
-                    RoomLine { drawn_from, ..line }
-                }))
-            });
-
-            let is_changed = settled.await?.is_some();
-            let turns = &local.room()?.state.turns;
-            let is_again = turns.iter().any(|other| other.rewrites == Some(line));
-            if !is_changed && !is_again {
-                send(said.trouble.unwrap_or(AnswerState::Stopped), true);
+        match turn.rewrites {
+            Some(line) => settle_rewrite(local, turn, line, said, drawn_from, send).await,
+            None => {
+                self.settle_new_line(local, turn, said, drawn_from, send)
+                    .await
             }
-            return Ok(());
         }
+    }
 
+    /// Commits the words as a new line, if their turn is still current.
+    async fn settle_new_line(
+        &self,
+        local: &LocalRoom,
+        turn: &RoomTurn,
+        said: TurnWords,
+        drawn_from: Privacy,
+        send: impl Fn(AnswerState, bool),
+    ) -> Result<(), RoomError> {
         let runtime = self.runtime(&local.room()?.world)?;
         let rules = rules(&runtime)?;
         let clock = self.runner.clock();
@@ -215,6 +205,42 @@ impl RoomHost {
             None => Ok(()),
         }
     }
+}
+
+/// Commits the words as a new version or a continuation of `line`, if their turn is still current.
+async fn settle_rewrite(
+    local: &LocalRoom,
+    turn: &RoomTurn,
+    line: MessageId,
+    said: TurnWords,
+    drawn_from: Privacy,
+    send: impl Fn(AnswerState, bool),
+) -> Result<(), RoomError> {
+    let words = Rewording {
+        text: &said.text,
+        is_scripted: said.is_scripted,
+        fallback: said.fallback,
+    };
+    let locked = local.lock().await;
+    let settled = locked.change_line(line, |room, line| {
+        let rewritten = RoomRules::if_current(room, turn, |room| {
+            RoomRules::settle_rewrite(room, turn.id, line, words)
+        });
+        // Keep the stricter privacy, because the line's other versions can be selected again.
+        let drawn_from = drawn_from.max(line.drawn_from);
+        Ok(rewritten.map(|mut line| {
+            line.changes.add_plot(said.plot.clone());
+            RoomLine { drawn_from, ..line }
+        }))
+    });
+
+    let is_changed = settled.await?.is_some();
+    let turns = &local.room()?.state.turns;
+    let is_again = turns.iter().any(|other| other.rewrites == Some(line));
+    if !is_changed && !is_again {
+        send(said.trouble.unwrap_or(AnswerState::Stopped), true);
+    }
+    Ok(())
 }
 
 async fn drop_turn(local: &LocalRoom, turn: &RoomTurn) -> Result<(), RoomError> {

@@ -51,9 +51,8 @@ impl Responder {
         };
 
         let runner = &self.parts.runner;
-        let session = said.session_id;
         let inbox = || delivery.inbox.clone();
-        let mut spans = StepSpans::begin(delivered, inbox, runner.clock().now());
+        let spans = StepSpans::begin(delivered, inbox, runner.clock().now());
         let world = match self.world_with(&event).await {
             // A room handles pauses and deletions itself.
             Ok(world) if said.task == Some(AnswerTask::RoomTurn) => {
@@ -68,20 +67,36 @@ impl Responder {
             Err(reason) => return ResponseOutcome::Over(Verdict::DeadLetter(reason)),
         };
 
-        let speaker = self.speaker_kind(&event, said).await;
+        self.answer_line(delivery, delivered, &world, &event, said, spans)
+            .await
+    }
+
+    /// Loads the session's history and generates the answer, for a world that is not paused.
+    async fn answer_line(
+        &self,
+        delivery: &Delivery,
+        delivered: &Arc<Envelope>,
+        world: &World,
+        event: &Envelope,
+        said: &SessionEvent,
+        mut spans: Option<Box<StepSpans>>,
+    ) -> ResponseOutcome {
+        let runner = &self.parts.runner;
+        let session = said.session_id;
+        let speaker = self.speaker_kind(event, said).await;
         if speaker.is_slow {
             self.under_way
                 .until_stored(&**runner.store(), session)
                 .await;
         }
-        let history = SessionHistory::load(&self.parts, &world, said, speaker);
+        let history = SessionHistory::load(&self.parts, world, said, speaker);
         let Some(mut history) = StepSpans::during(&mut spans, delivered, "load", history).await
         else {
             return commit_step(runner.done_with(delivered));
         };
 
         let asked = Instant::now();
-        let answer = self.answer(&event, said, speaker, &mut history);
+        let answer = self.answer(event, said, speaker, &mut history);
         let answer = match StepSpans::during(&mut spans, delivered, "speak", answer).await {
             Ok(Some(answer)) => answer,
             Ok(None) => return commit_step(runner.done_with(delivered)),
@@ -118,19 +133,11 @@ impl Responder {
         let activity = &runner.activity;
         let took = asked.elapsed();
         activity.answer_found(session, &event.recipient, answer.fallback, took);
-        let words = SessionEvent {
-            content: answer.text,
-            message_id: history.answer,
-            task: said.task.clone().filter(|task| task.rewrites().is_some()),
-            fallback: answer.fallback,
-            care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
-            plot: answer.plot,
-            ..SessionEvent::clone(said)
-        };
+        let words = answer_event(said, history, answer);
         if speaker.is_slow {
-            self.under_way.add(session, history.answer);
+            self.under_way.add(session, words.message_id);
         }
-        let row = self.answer_row(&world, &event, words);
+        let row = self.answer_row(world, event, words);
         if let Some(spans) = spans {
             spans.answered(&row);
         }
@@ -303,5 +310,18 @@ impl Responder {
             due_at: now,
             parked: false,
         }
+    }
+}
+
+/// The content of the event that answers `said`.
+fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance) -> SessionEvent {
+    SessionEvent {
+        content: answer.text,
+        message_id: history.answer,
+        task: said.task.clone().filter(|task| task.rewrites().is_some()),
+        fallback: answer.fallback,
+        care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
+        plot: answer.plot,
+        ..SessionEvent::clone(said)
     }
 }
