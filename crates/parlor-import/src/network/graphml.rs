@@ -12,15 +12,7 @@ const LABELS: [&str; 5] = ["label", "name", "screen_name", "username", "title"];
 /// Reads the first graph of a document.
 pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
     let mut reader = Reader::from_str(text);
-    let mut nodes = Nodes::default();
-    let mut edges = Vec::new();
-    // Maps each label attribute's key to its rank in `LABELS`, where the preferred ones come first.
-    let mut labels: HashMap<String, usize> = HashMap::new();
-    let mut node: Option<(String, Option<(usize, String)>)> = None;
-    let mut data: Option<usize> = None;
-    let mut is_graph = false;
-    let mut is_mutual = false;
-    let mut is_gexf = false;
+    let mut document = GraphDocument::default();
 
     loop {
         let event = reader.read_event().map_err(|error| {
@@ -28,63 +20,106 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
             let line = 1 + before.filter(|byte| *byte == b'\n').count();
             format!("line {line} is not well-formed XML: {error}")
         })?;
-        let is_empty = matches!(event, Event::Empty(_));
         match event {
-            Event::Start(element) | Event::Empty(element) => match element.local_name().as_ref() {
-                "gexf" => is_gexf = true,
-                "graph" if is_gexf => {
-                    is_graph = true;
-                    // GEXF is undirected unless it says otherwise.
-                    is_mutual =
-                        attribute(&element, "defaultedgetype").as_deref() != Some("directed");
-                }
-                "graph" => {
-                    is_graph = true;
-                    is_mutual = attribute(&element, "edgedefault").as_deref() == Some("undirected");
-                }
-                "key" => {
-                    let name = attribute(&element, "attr.name").unwrap_or_default();
-                    let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
-                    labels.extend(attribute(&element, "id").zip(rank));
-                }
-                "node" => {
-                    let id = attribute(&element, "id").ok_or("a node has no id")?;
-                    if is_empty || is_gexf {
-                        nodes.add(&id, attribute(&element, "label"));
-                    } else {
-                        node = Some((id, None));
-                    }
-                }
-                "edge" => edges.push(edge(&element, is_mutual)?),
-                "data" if !is_empty => {
-                    data = attribute(&element, "key").and_then(|key| labels.get(&key).copied());
-                }
-                _ => {}
-            },
-            Event::Text(words) => label(&mut node, data, &words),
-            Event::CData(words) => label(&mut node, data, &words),
+            Event::Start(element) => document.start(&element, false)?,
+            Event::Empty(element) => document.start(&element, true)?,
+            Event::Text(words) => document.add_to_label(&words),
+            Event::CData(words) => document.add_to_label(&words),
             Event::GeneralRef(name) => {
                 let name = format!("&{};", &*name);
-                label(&mut node, data, &unescaped(&name));
+                document.add_to_label(&unescaped(&name));
             }
-            Event::End(element) => match element.local_name().as_ref() {
-                "data" => data = None,
-                "node" => {
-                    if let Some((id, label)) = node.take() {
-                        nodes.add(&id, label.map(|(_, label)| label));
-                    }
-                }
-                _ => {}
-            },
+            Event::End(element) => document.end(element.local_name().as_ref()),
             Event::Eof => break,
             _ => {}
         }
     }
 
-    if !is_graph {
+    if !document.has_graph {
         return Err("this is XML, but not GraphML or GEXF".to_owned());
     }
-    nodes.connect(edges, graph)
+    document.nodes.connect(document.edges, graph)
+}
+
+/// What has been read of a document so far.
+#[derive(Default)]
+struct GraphDocument {
+    nodes: Nodes,
+    edges: Vec<Edge>,
+    /// Maps each label attribute's key to its rank in `LABELS`, where the preferred ones come first.
+    labels: HashMap<String, usize>,
+    /// The id of the open `node` element, and the rank and text of its best label so far.
+    node: Option<(String, Option<(usize, String)>)>,
+    /// The rank of the open `data` element, if it holds a label.
+    data: Option<usize>,
+    has_graph: bool,
+    /// True if edges go both ways unless they say otherwise.
+    is_mutual: bool,
+    is_gexf: bool,
+}
+
+impl GraphDocument {
+    /// Handles a start tag. An empty element has no end tag.
+    fn start(&mut self, element: &BytesStart<'_>, is_empty: bool) -> Result<(), String> {
+        match element.local_name().as_ref() {
+            "gexf" => self.is_gexf = true,
+            "graph" if self.is_gexf => {
+                self.has_graph = true;
+                // GEXF is undirected unless it says otherwise.
+                self.is_mutual =
+                    attribute(element, "defaultedgetype").as_deref() != Some("directed");
+            }
+            "graph" => {
+                self.has_graph = true;
+                self.is_mutual = attribute(element, "edgedefault").as_deref() == Some("undirected");
+            }
+            "key" => {
+                let name = attribute(element, "attr.name").unwrap_or_default();
+                let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
+                self.labels.extend(attribute(element, "id").zip(rank));
+            }
+            "node" => {
+                let id = attribute(element, "id").ok_or("a node has no id")?;
+                if is_empty || self.is_gexf {
+                    self.nodes.add(&id, attribute(element, "label"));
+                } else {
+                    self.node = Some((id, None));
+                }
+            }
+            "edge" => self.edges.push(edge(element, self.is_mutual)?),
+            "data" if !is_empty => {
+                let key = attribute(element, "key");
+                self.data = key.and_then(|key| self.labels.get(&key).copied());
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Handles an end tag.
+    fn end(&mut self, name: &str) {
+        match name {
+            "data" => self.data = None,
+            "node" => {
+                if let Some((id, label)) = self.node.take() {
+                    self.nodes.add(&id, label.map(|(_, label)| label));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Appends to the open node's label, if the text is inside a label attribute.
+    fn add_to_label(&mut self, words: &str) {
+        let (Some((_, label)), Some(rank)) = (&mut self.node, self.data) else {
+            return;
+        };
+        match label {
+            Some((known, text)) if *known == rank => text.push_str(words),
+            Some((known, _)) if *known < rank => {}
+            _ => *label = Some((rank, words.to_owned())),
+        }
+    }
 }
 
 fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
@@ -101,16 +136,4 @@ fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
             _ => is_mutual,
         },
     })
-}
-
-/// Appends to a node's label, if the text is inside a label attribute.
-fn label(node: &mut Option<(String, Option<(usize, String)>)>, data: Option<usize>, words: &str) {
-    let (Some((_, label)), Some(rank)) = (node, data) else {
-        return;
-    };
-    match label {
-        Some((known, text)) if *known == rank => text.push_str(words),
-        Some((known, _)) if *known < rank => {}
-        _ => *label = Some((rank, words.to_owned())),
-    }
 }

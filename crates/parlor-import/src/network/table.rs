@@ -5,6 +5,7 @@ use super::comments::Declared;
 use super::matrix::MatrixLayout;
 use super::rows::{SAMPLE_ROWS, TableText, with_line_feeds};
 use super::{GraphBuilder, NetworkOptions};
+use csv::StringRecord;
 
 pub(super) fn read(text: &str, options: &NetworkOptions) -> Result<GraphBuilder, String> {
     let text = with_line_feeds(text);
@@ -107,41 +108,16 @@ fn read_pairs(
     }
     let mut too_wide = None;
     while let Some((number, line, row)) = rows.next()? {
-        if number <= layout.first || is_blank(row) {
+        if number <= layout.first || is_blank(row) || is_filler(row, layout) {
             continue;
         }
 
         let place = || format!("line {}", line + table.skipped);
-        let wrong = |what: String| format!("{} {what}", place());
-        let cell = |column: usize| row.get(column).unwrap_or_default().trim();
-        let [follower, followed] = layout.columns.map(cell);
-        let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1;
-        let is_heading =
-            layout.has_headings && [follower, followed] == layout.ends && !is_number(follower);
-        if is_empty || is_heading {
-            // Skip rows of units or only separators, and the headings of a second, concatenated file.
-            continue;
-        }
-        if row.len() < 2 {
-            return Err(wrong(
-                "has one name, but needs two: who follows, and who is followed".to_owned(),
-            ));
-        }
-        if !cell(layout.width).is_empty() {
+        add_follow(row, layout, declared, graph, place)
+            .map_err(|wrong| format!("{} {wrong}", place()))?;
+        if !cell(row, layout.width).is_empty() {
             too_wide.get_or_insert_with(place);
         }
-
-        let renamed = declared.is_bipartite.then(|| format!("b{followed}"));
-        let mut account = |name| graph.account(unquoted(name).map_err(wrong)?).map_err(wrong);
-        let ends = (
-            account(follower)?,
-            account(renamed.as_deref().unwrap_or(followed))?,
-        );
-        let is_undirected = |column| cell(column).eq_ignore_ascii_case("undirected");
-        let is_mutual = declared.is_undirected
-            || declared.is_bipartite
-            || layout.kind.is_some_and(is_undirected);
-        graph.follow(ends, is_mutual, place).map_err(wrong)?;
     }
 
     graph.notes.extend(too_wide.map(|place| {
@@ -161,6 +137,46 @@ fn read_pairs(
         )
     }));
     Ok(())
+}
+
+/// True for a row of units or only separators, and for the headings of a second, concatenated file.
+fn is_filler(row: &StringRecord, layout: &ColumnLayout) -> bool {
+    let [follower, followed] = layout.columns.map(|column| cell(row, column));
+    let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1;
+    let is_heading =
+        layout.has_headings && [follower, followed] == layout.ends && !is_number(follower);
+    is_empty || is_heading
+}
+
+/// Adds the follow that a row describes. An error is the rest of a sentence that begins with the row's `place`.
+fn add_follow(
+    row: &StringRecord,
+    layout: &ColumnLayout,
+    declared: &Declared,
+    graph: &mut GraphBuilder,
+    place: impl Fn() -> String,
+) -> Result<(), String> {
+    if row.len() < 2 {
+        return Err("has one name, but needs two: who follows, and who is followed".to_owned());
+    }
+
+    let [follower, followed] = layout.columns.map(|column| cell(row, column));
+    let renamed = declared.is_bipartite.then(|| format!("b{followed}"));
+    let followed = renamed.as_deref().unwrap_or(followed);
+    let ends = (
+        graph.account(unquoted(follower)?)?,
+        graph.account(unquoted(followed)?)?,
+    );
+
+    let is_undirected = |column| cell(row, column).eq_ignore_ascii_case("undirected");
+    let is_mutual =
+        declared.is_undirected || declared.is_bipartite || layout.kind.is_some_and(is_undirected);
+    graph.follow(ends, is_mutual, place)
+}
+
+/// The trimmed text of a cell, which is empty if the row is too short to have it.
+fn cell(row: &StringRecord, column: usize) -> &str {
+    row.get(column).unwrap_or_default().trim()
 }
 
 /// Strips quotes that became part of a name because a space preceded them.
