@@ -126,29 +126,9 @@ impl ExportWriter {
         }
 
         self.begin("characters");
-        for owned in store.characters_of(owner.0).await? {
-            let picture = if owned.picture {
-                store.kept_picture(&owned.world, &owned.slug).await?
-            } else {
-                None
-            };
-            self.item(&ExportedCharacter::of(owned, picture.as_deref()));
-            self.flush_if_full().await?;
-        }
-
+        self.characters(owner.0).await?;
         self.begin("memories");
-        for (of, memory) in store.memories(owner.0, None).await? {
-            let marks = store
-                .notebook_marks(&of.world, &of.character, &[owner.0])
-                .await?;
-            let mut shape = MemoryShape::of(&self.talks.worlds, &of, &memory);
-            shape.entries = marks
-                .iter()
-                .filter_map(|(_, mark)| EntryShape::of_written(mark))
-                .collect();
-            self.item(&shape);
-            self.flush_if_full().await?;
-        }
+        self.memories(owner.0).await?;
 
         self.begin("checkIns");
         for kept in store.check_ins(owner.0).await? {
@@ -200,6 +180,39 @@ impl ExportWriter {
         self.begin("runaways");
         runaways.iter().for_each(|one| self.item(one));
         self.flush_if_full().await
+    }
+
+    /// Writes the person's own characters, with their pictures.
+    async fn characters(&mut self, account: Uuid) -> Result<(), ExportError> {
+        let store = self.store.clone();
+        for owned in store.characters_of(account).await? {
+            let picture = if owned.picture {
+                store.kept_picture(&owned.world, &owned.slug).await?
+            } else {
+                None
+            };
+            self.item(&ExportedCharacter::of(owned, picture.as_deref()));
+            self.flush_if_full().await?;
+        }
+        Ok(())
+    }
+
+    /// Writes what each character remembers of the person, with the notebook entries that the person wrote.
+    async fn memories(&mut self, account: Uuid) -> Result<(), ExportError> {
+        let store = self.store.clone();
+        for (of, memory) in store.memories(account, None).await? {
+            let marks = store
+                .notebook_marks(&of.world, &of.character, &[account])
+                .await?;
+            let mut shape = MemoryShape::of(&self.talks.worlds, &of, &memory);
+            shape.entries = marks
+                .iter()
+                .filter_map(|(_, mark)| EntryShape::of_written(mark))
+                .collect();
+            self.item(&shape);
+            self.flush_if_full().await?;
+        }
+        Ok(())
     }
 
     /// Writes the person's chats, or their rooms.
