@@ -119,19 +119,7 @@ fn start_role(
         }
         RoleName::Characters => return server.start_characters_api(listener),
         RoleName::Character => {
-            for world in worlds {
-                if world.has_chat() {
-                    bail!(
-                        "the characters of '{}' answer people: run its mind and its dispatcher",
-                        world.name
-                    );
-                }
-                match options.names.as_slice() {
-                    [] if options.newcomers => server.start_cast(world, CastFilter::Newcomers),
-                    [] => server.start_cast(world, CastFilter::All),
-                    names => server.start_characters(world, names)?,
-                }
-            }
+            start_character_role(server, options)?;
             trigger = server.trigger_of(&options.names);
         }
         RoleName::Auth => sign_in = Some(server.auth_service()?),
@@ -195,6 +183,24 @@ fn start_role(
         chat_endpoint,
     });
     server.serve("listener", listener, router);
+    Ok(())
+}
+
+/// Starts the characters that the options select, in every world. Fails if a world has chat.
+fn start_character_role(server: &Server, options: &RoleOptions) -> anyhow::Result<()> {
+    for world in &server.parts.worlds {
+        if world.has_chat() {
+            bail!(
+                "the characters of '{}' answer people: run its mind and its dispatcher",
+                world.name
+            );
+        }
+        match options.names.as_slice() {
+            [] if options.newcomers => server.start_cast(world, CastFilter::Newcomers),
+            [] => server.start_cast(world, CastFilter::All),
+            names => server.start_characters(world, names)?,
+        }
+    }
     Ok(())
 }
 
