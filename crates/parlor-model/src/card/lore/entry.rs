@@ -168,6 +168,23 @@ impl EntrySettings<'_> {
         }
     }
 
+    /// How the entry's keys are matched. `whole_words` is the book's default.
+    fn key_style(&self, decorators: &Decorators, whole_words: bool) -> KeyStyle {
+        let is_regex = self.entry.flag("use_regex").unwrap_or(false);
+        // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
+        let is_sillytavern = is_of_sillytavern(&self.extensions);
+        let whole = self.flag("match_whole_words");
+        KeyStyle {
+            patterns: match (is_sillytavern, is_regex) {
+                (true, _) => Patterns::Delimited,
+                (false, true) => Patterns::All,
+                (false, false) => Patterns::None,
+            },
+            exact: self.flag("case_sensitive").unwrap_or(false),
+            whole: decorators.whole_words.or(whole).unwrap_or(whole_words),
+        }
+    }
+
     fn weight(&self) -> Option<f64> {
         let wins = self.flag("group_override").unwrap_or(false);
         (!wins).then(|| self.number("group_weight").unwrap_or(WEIGHT).max(0.0))
@@ -191,20 +208,7 @@ impl LoreEntry {
             .filter(|name| !name.trim().is_empty())
             .unwrap_or_else(|| object.text("comment"));
 
-        let is_regex = object.flag("use_regex").unwrap_or(false);
-        // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
-        let is_sillytavern = is_of_sillytavern(&settings.extensions);
-        let whole = settings.flag("match_whole_words");
-        let mut key_style = KeyStyle {
-            patterns: match (is_sillytavern, is_regex) {
-                (true, _) => Patterns::Delimited,
-                (false, true) => Patterns::All,
-                (false, false) => Patterns::None,
-            },
-            exact: settings.flag("case_sensitive").unwrap_or(false),
-            whole: decorators.whole_words.or(whole).unwrap_or(whole_words),
-        };
-
+        let mut key_style = settings.key_style(&decorators, whole_words);
         let primary = keys.add(&name, &texts(object, "keys"), key_style);
         let wanted = texts(object, "secondary_keys");
         let secondary = keys.add(&name, &wanted, key_style);
