@@ -20,6 +20,7 @@ use parlor_server::worlds;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::StepRunner;
 use parlor_workers::play::{play, play_travel};
+use std::path::Path;
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -39,9 +40,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
     let pace = wiring::pace_of(&config.settings, &files.world);
     let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
 
-    let conversation_args = [&args.from, &args.to, &args.topic, &args.message];
-    let wants_conversation =
-        args.record.is_some() || conversation_args.iter().any(|arg| arg.is_some());
+    let wants_conversation = asks_for_conversation(&args);
     // A recording holds the world's file, in which there are no bots.
     let needs_bots = files.world.public_cast().count() < 2 && args.record.is_none();
     let world = if needs_bots {
@@ -69,12 +68,7 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
 
     let mut recorder = None;
     if let Some(path) = &args.record {
-        if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
-            bail!(
-                "'{0}' is there already: name another file, or continue it with `parlor replay {0} --resume`",
-                path.display()
-            );
-        }
+        check_is_unused(path)?;
         let header = recording::header(PLAY, &files, seed, pace);
         let (begun, listened) = recording::begin(path, &header, runtime)?;
         runtime = listened;
@@ -103,6 +97,23 @@ pub(crate) async fn run(config: &Config, args: PlayArgs) -> anyhow::Result<ExitS
         Ok(play(&runner, &clock, name, opening, key, print).await?)
     })
     .await
+}
+
+/// True if any argument applies only to a conversation.
+fn asks_for_conversation(args: &PlayArgs) -> bool {
+    let opening = [&args.from, &args.to, &args.topic, &args.message];
+    args.record.is_some() || opening.iter().any(|arg| arg.is_some())
+}
+
+/// Fails if the file for a new recording already has content.
+fn check_is_unused(path: &Path) -> anyhow::Result<()> {
+    if std::fs::metadata(path).is_ok_and(|file| file.len() > 0) {
+        bail!(
+            "'{0}' is there already: name another file, or continue it with `parlor replay {0} --resume`",
+            path.display()
+        );
+    }
+    Ok(())
 }
 
 /// The command named in the header of a play's recording.
