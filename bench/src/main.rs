@@ -177,74 +177,7 @@ async fn main() -> anyhow::Result<()> {
     let released = Released::read(&options.released)?;
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
-    let wanted = |item| options.only.is_empty() || options.only.contains(&item);
-
-    // This runs first, because it measures the memory of this process.
-    if wanted(Item::Year) {
-        year::measure(&setting, &mut report, options.year_every.into()).await?;
-    }
-    if wanted(Item::Dialects) {
-        dialects::measure(&setting, &mut report)?;
-    }
-    if wanted(Item::Start) {
-        start::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Embedded) {
-        embedded::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Llm) {
-        llm::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Streaming) {
-        streaming::measure(&setting, &mut report, options.streams.into()).await?;
-    }
-    if wanted(Item::Hop) {
-        hop::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Throughput) {
-        throughput::measure(&setting, &mut report, options.conversations).await?;
-    }
-    if wanted(Item::Journeys) {
-        journeys::measure(&setting, &mut report, options.moves).await?;
-    }
-    if wanted(Item::Companions) {
-        companions::measure(&setting, &mut report, options.sessions).await?;
-    }
-    if wanted(Item::Rooms) {
-        rooms::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Witness) {
-        witness::measure(&setting, &mut report).await?;
-    }
-    if options.only.contains(&Item::Memory) || wanted(Item::Memory) && options.memory.has_talks() {
-        memory::measure(&setting, &mut report, &options.memory).await?;
-    }
-    if wanted(Item::Crowd) {
-        crowd::measure(&setting, &mut report, options.crowd).await?;
-    }
-    if wanted(Item::Generation) {
-        generation::measure(&setting, &mut report, options.people).await?;
-    }
-    if wanted(Item::Bots) {
-        bots::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Day) {
-        day::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Scale) {
-        scale::measure(&setting, &mut report).await?;
-    }
-    if wanted(Item::Peers) {
-        peers::measure(&setting, &mut report).await?;
-    }
-    if options.only.contains(&Item::GenerationLarge) {
-        generation::measure_large(&setting, &mut report, options.people * 10).await?;
-    }
-    if options.only.contains(&Item::GenerationReads) {
-        let people = options.people;
-        let stored = options.stored;
-        generation::measure_reads(&setting, &mut report, people, stored).await?;
-    }
+    measure(&options, &setting, &mut report).await?;
 
     report.write(&options.out)?;
     println!("\n{}", report.markdown());
@@ -258,5 +191,78 @@ async fn main() -> anyhow::Result<()> {
         "worse than in the last release (if the machine was busy, run them again):\n  {}",
         worse.join("\n  ")
     );
+    Ok(())
+}
+
+/// Measures the items that the options select, and adds their figures to the report.
+async fn measure(options: &Options, setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
+    let wanted = |item| options.only.is_empty() || options.only.contains(&item);
+
+    // This runs first, because it measures the memory of this process.
+    if wanted(Item::Year) {
+        year::measure(setting, report, options.year_every.into()).await?;
+    }
+    if wanted(Item::Dialects) {
+        dialects::measure(setting, report)?;
+    }
+    if wanted(Item::Start) {
+        start::measure(setting, report).await?;
+    }
+    if wanted(Item::Embedded) {
+        embedded::measure(setting, report).await?;
+    }
+    if wanted(Item::Llm) {
+        llm::measure(setting, report).await?;
+    }
+    if wanted(Item::Streaming) {
+        streaming::measure(setting, report, options.streams.into()).await?;
+    }
+    if wanted(Item::Hop) {
+        hop::measure(setting, report).await?;
+    }
+    if wanted(Item::Throughput) {
+        throughput::measure(setting, report, options.conversations).await?;
+    }
+    if wanted(Item::Journeys) {
+        journeys::measure(setting, report, options.moves).await?;
+    }
+    if wanted(Item::Companions) {
+        companions::measure(setting, report, options.sessions).await?;
+    }
+    if wanted(Item::Rooms) {
+        rooms::measure(setting, report).await?;
+    }
+    if wanted(Item::Witness) {
+        witness::measure(setting, report).await?;
+    }
+    if options.only.contains(&Item::Memory) || wanted(Item::Memory) && options.memory.has_talks() {
+        memory::measure(setting, report, &options.memory).await?;
+    }
+    if wanted(Item::Crowd) {
+        crowd::measure(setting, report, options.crowd).await?;
+    }
+    if wanted(Item::Generation) {
+        generation::measure(setting, report, options.people).await?;
+    }
+    if wanted(Item::Bots) {
+        bots::measure(setting, report).await?;
+    }
+    if wanted(Item::Day) {
+        day::measure(setting, report).await?;
+    }
+    if wanted(Item::Scale) {
+        scale::measure(setting, report).await?;
+    }
+    if wanted(Item::Peers) {
+        peers::measure(setting, report).await?;
+    }
+    if options.only.contains(&Item::GenerationLarge) {
+        generation::measure_large(setting, report, options.people * 10).await?;
+    }
+    if options.only.contains(&Item::GenerationReads) {
+        let people = options.people;
+        let stored = options.stored;
+        generation::measure_reads(setting, report, people, stored).await?;
+    }
     Ok(())
 }

@@ -44,6 +44,36 @@ fn table(fact: u32) -> String {
     table
 }
 
+#[derive(Default)]
+struct Findings {
+    /// The number of prompts with a fact that their character must not have.
+    leaks: u32,
+    /// The number of prompts without the requested fact, although their character knows it.
+    lacking: u32,
+    /// For each question, the milliseconds by which the facts delayed the model call.
+    to_model: Vec<f64>,
+    /// For each question, the milliseconds by which the facts delayed the answer.
+    to_answer: Vec<f64>,
+}
+
+impl Findings {
+    fn add_to(&self, report: &mut Report) {
+        let mut add = |name: &str, unit: &'static str, values: &[f64], most: f64| {
+            let figure = Figure::new(format!("10,000 facts: {name}"), unit, spread(values));
+            report.add(figure.target(Target::AtMost(most)));
+        };
+
+        let name = "prompts with one that their character must not have";
+        add(name, "", &[f64::from(self.leaks)], 0.0);
+        let name = "witnesses who are asked and lack it";
+        add(name, "", &[f64::from(self.lacking)], 0.0);
+        let name = "the model is asked later than without any";
+        add(name, "ms", &self.to_model, 5.0);
+        let name = "the answer comes later than without any";
+        add(name, "ms", &self.to_answer, 5.0);
+    }
+}
+
 pub(super) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::Result<()> {
     let latest = Arc::new(Mutex::new((Instant::now(), String::new())));
     let log = latest.clone();
@@ -68,15 +98,29 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
         ));
     }
 
-    let mut leaks = 0;
-    let mut lacking = 0;
-    let mut to_model = Vec::new();
-    let mut to_answer = Vec::new();
+    let people: Vec<_> = servers.iter().map(|(_, person, _)| person).collect();
+    let findings = ask_all(&people, &latest).await?;
+
+    for (server, _, _dir) in servers {
+        server.stop().await?;
+    }
+
+    findings.add_to(report);
+    Ok(())
+}
+
+/// Asks each question on both servers. `people` has one person for each server, with the one without facts first.
+/// `latest` holds the model's latest prompt and the time at which it arrived.
+async fn ask_all(
+    people: &[&Person],
+    latest: &Mutex<(Instant, String)>,
+) -> anyhow::Result<Findings> {
+    let mut findings = Findings::default();
     for character in 0..QUESTIONS {
         // Every third question is for the neighbour's fact.
         let fact = character % 10 * CHARACTERS + character + u32::from(character.is_multiple_of(3));
         let mut times = Vec::new();
-        for (_, person, _) in &servers {
+        for person in people {
             let asked_at = ask(person, character, fact).await?;
             times.push(
                 [latest.lock().0 - asked_at, asked_at.elapsed()]
@@ -84,49 +128,13 @@ pub(super) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
             );
         }
 
-        to_model.push(times[1][0] - times[0][0]);
-        to_answer.push(times[1][1] - times[0][1]);
+        findings.to_model.push(times[1][0] - times[0][0]);
+        findings.to_answer.push(times[1][1] - times[0][1]);
         let seen = facts_in(&latest.lock().1);
-        leaks += u32::from(seen.iter().any(|fact| !may_have(character, *fact)));
-        lacking += u32::from(may_have(character, fact) && !seen.contains(&fact));
+        findings.leaks += u32::from(seen.iter().any(|fact| !may_have(character, *fact)));
+        findings.lacking += u32::from(may_have(character, fact) && !seen.contains(&fact));
     }
-
-    for (server, _, _dir) in servers {
-        server.stop().await?;
-    }
-
-    for (name, unit, values, most) in [
-        (
-            "prompts with one that their character must not have",
-            "",
-            vec![f64::from(leaks)],
-            0.0,
-        ),
-        (
-            "witnesses who are asked and lack it",
-            "",
-            vec![f64::from(lacking)],
-            0.0,
-        ),
-        (
-            "the model is asked later than without any",
-            "ms",
-            to_model,
-            5.0,
-        ),
-        (
-            "the answer comes later than without any",
-            "ms",
-            to_answer,
-            5.0,
-        ),
-    ] {
-        report.add(
-            Figure::new(format!("10,000 facts: {name}"), unit, spread(&values))
-                .target(Target::AtMost(most)),
-        );
-    }
-    Ok(())
+    Ok(findings)
 }
 
 /// Asks in a new chat, and waits for the answer. Returns when the line was sent.
