@@ -18,7 +18,7 @@ pub(super) fn present(app: &AppState, person: &Person, id: &str) -> Result<Acqua
     let found = person.cast_view().find_partner(&app.worlds, None, id);
     let unknown = || ChatError::UnknownCharacter(excerpt(id));
     let (world, character) = found.ok_or_else(unknown)?;
-    Ok(with(person, &world.name, &character.slug))
+    Ok(acquaintance(person, &world.name, &character.slug))
 }
 
 /// Like `present`, but also finds a removed character by id if memories or check-ins remain, so that they can still
@@ -42,8 +42,8 @@ pub(super) async fn known(
     remembered.chain(allowed).find(is_meant).ok_or(unknown)
 }
 
-/// Finds a character that may remember the person, in `world` or in any: one of a world with chats or rooms, one of
-/// their companions, or one whom they have met. This counts as a use of the notebook.
+/// Finds a character that may remember the person, in `world` if that is given. It may be a character of a world with
+/// chats or rooms, one of the person's companions, or one whom they have met. This counts as a use of the notebook.
 pub(super) async fn remembering(
     app: &AppState,
     person: &Person,
@@ -71,7 +71,8 @@ pub(super) async fn remembering(
     Ok(of)
 }
 
-/// The person's own character with this id or slug, or else those of each world, chat worlds first.
+/// Finds the characters with this id or slug in the worlds' casts, those of chat worlds first. If the person owns any
+/// of them, only those are returned.
 fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Vec<Acquaintance> {
     let viewer = Viewer::from(person.clone());
     let is_searched = |world: &World| {
@@ -79,22 +80,24 @@ fn in_casts(app: &AppState, person: &Person, id: &str, name: Option<&str>) -> Ve
             && viewer.may_meet_cast(world)
             && name.is_none_or(|name| world.name.as_str() == name)
     };
+
     let worlds = app.worlds.all();
     let searched = worlds.iter().filter(|world| is_searched(world));
     let found = searched.filter_map(|world| Some((world, viewer.find(world, id)?)));
     let mut found: Vec<_> = found.collect();
+
     if found.iter().any(|(_, me)| viewer.owns(me)) {
         found.retain(|(_, me)| viewer.owns(me));
     }
     found.sort_by_key(|(world, _)| !world.has_chat());
     let found = found.into_iter();
     found
-        .map(|(world, me)| with(person, &world.name, &me.slug))
+        .map(|(world, me)| acquaintance(person, &world.name, &me.slug))
         .collect()
 }
 
-/// Companions, and characters of the person's rooms that they can't find otherwise: those that are private to
-/// somebody else, or have left. A companion stands for its kind.
+/// Finds companions, and the characters of the person's rooms that are private to somebody else or have left. A
+/// companion resolves to the character of its kind.
 async fn beyond_casts(
     app: &AppState,
     person: &Person,
@@ -105,24 +108,27 @@ async fn beyond_casts(
     for (world, me) in app.talks.met_in_rooms(person.account.0).await? {
         let is_id = |uuid| me.companion == Some(uuid) || character_id(&world, &me.slug) == uuid;
         if me.slug.as_str() == id || uuid.is_some_and(is_id) {
-            found.push(with(person, &world, &me.slug));
+            found.push(acquaintance(person, &world, &me.slug));
         }
     }
+
     let worlds = app.worlds.all();
     for world in worlds.iter() {
         if uuid.is_some() && matches!(CompanionRules::of(world), Ok(Some(_))) {
             let household = app.store.household(&world.name, person.account).await?;
             let companions = household.iter().flat_map(|household| &household.companions);
             let meant = companions.filter(|one| uuid == Some(one.id));
-            found.extend(meant.map(|one| with(person, &world.name, &one.character)));
+            found.extend(meant.map(|one| acquaintance(person, &world.name, &one.character)));
         }
     }
+
     found.sort_by(|one, other| one.world.cmp(&other.world));
     found.dedup();
     Ok(found)
 }
 
-/// Of the characters that share a slug, the one whom the person has talked with; all, if they know none.
+/// Narrows characters that share a slug to the one whom the person has talked with. Returns all of them if the person
+/// has met none, and fails if they have met several.
 async fn narrowed_to_met(
     app: &AppState,
     id: &str,
@@ -134,6 +140,7 @@ async fn narrowed_to_met(
             met.push(of.clone());
         }
     }
+
     if met.len() > 1 {
         let worlds: Vec<_> = met.iter().map(|of| of.world.as_str()).collect();
         let detail = format!(
@@ -147,7 +154,7 @@ async fn narrowed_to_met(
     Ok(if met.is_empty() { found } else { met })
 }
 
-fn with(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {
+fn acquaintance(person: &Person, world: &Slug, character: &Slug) -> Acquaintance {
     Acquaintance {
         owner: person.account.0,
         world: world.clone(),

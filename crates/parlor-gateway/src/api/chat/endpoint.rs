@@ -143,7 +143,7 @@ async fn upgrade_connection(
 impl ChatEndpoint {
     async fn serve(self, socket: WebSocket, person: Person, character: &str, query: ChatQuery) {
         let signed_in = self.auth.watch(&person);
-        // What is boxed here takes no room in the task for as long as the connection is open.
+        // The future is boxed, so that it takes no space in the task while the connection stays open.
         let (session, client, first) = match Box::pin(self.join(&person, character, &query)).await {
             Ok(joined) => joined,
             Err(end) => return Box::pin(close(socket, end, self.limits.send_time_max)).await,

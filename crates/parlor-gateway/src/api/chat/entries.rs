@@ -1,4 +1,4 @@
-//! Single things that a character remembers of the caller.
+//! The individual entries in a character's memory of the caller.
 
 use super::acquaintance::remembering;
 use super::memories::MemoryQuery;

@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
 
-/// How many lines `told` has.
+/// Maximum number of lines in `told`.
 const TOLD_MAX: usize = 16;
 /// Maximum number of attempts at a change that conflicts with a new summary.
 const CHANGE_TRIES_MAX: usize = 5;
@@ -94,7 +94,7 @@ pub(crate) async fn read_memory(
     memory_response(&app, &of).await
 }
 
-/// Leaves out a summary that is too painful to be recalled.
+/// The memory as it is shown to the person, without a summary that is too painful to be recalled.
 async fn shown_memory(app: &AppState, of: &Acquaintance) -> Result<MemoryShape, Problem> {
     let mut memory = app.store.memory(of).await?;
     let world = app.worlds.get(&of.world);
@@ -109,6 +109,7 @@ async fn memory_response(app: &AppState, of: &Acquaintance) -> Result<Json<Memor
     if !shape.lasting {
         return Ok(Json(shape));
     }
+
     let entries = entries(app, of, NotebookQuery::Overview).await?;
     let told = entries
         .iter()
@@ -187,14 +188,16 @@ pub(crate) async fn correct_memory(
         replace(&app, &of, checked_text(&change.text)?).await?;
         return memory_response(&app, &of).await;
     };
-    let is_as_read = shown_memory(&app, &of).await?.text == change.text;
-    let notes = (!is_as_read)
+
+    let is_unchanged = shown_memory(&app, &of).await?.text == change.text;
+    let notes = (!is_unchanged)
         .then(|| checked_text(&change.text))
         .transpose()?;
+
     let entries = entry_changes(&app, &of, wanted, change.entries_through).await?;
     entries.store(&app, &of).await?;
     if let Some(notes) = notes {
-        // The person's words take the place of the summary so far.
+        // The person's text replaces the existing summary.
         let with_notes = |memory| PersonMemory {
             notes: notes.to_owned(),
             summary: String::new(),
@@ -206,7 +209,8 @@ pub(crate) async fn correct_memory(
     memory_response(&app, &of).await
 }
 
-/// What makes the notebook as it is wanted.
+/// Computes the changes that turn the notebook's entries into `wanted`. An entry that is missing from `wanted` is
+/// deleted only if it is no newer than `through`.
 async fn entry_changes(
     app: &AppState,
     of: &Acquaintance,
@@ -224,6 +228,7 @@ async fn entry_changes(
             change.delete(&listed);
         }
     }
+
     let known = entries(app, of, NotebookQuery::Keys(keys)).await?;
     for entry in wanted {
         let Some(id) = entry.id else {
@@ -279,11 +284,12 @@ async fn replace(app: &AppState, of: &Acquaintance, notes: &str) -> Result<(), P
         ..PersonMemory::default()
     };
     change_memory(app, of, blank).await?;
+
     let marks = app
         .store
         .notebook_marks(&of.world, &of.character, &[of.owner])
         .await?;
-    // Withheld answers stay out of the talks that the person continues.
+    // Keep the marks that withhold answers, so that those stay out of the talks that the person continues.
     let own = marks.iter().filter(|(_, mark)| !mark.is_withholding());
     let keys: Vec<_> = own.map(|(_, mark)| mark.key).collect();
     if !keys.is_empty() {

@@ -14,7 +14,7 @@ use uuid::Uuid;
 
 /// Maximum length of a text that a person writes into the notebook.
 const WRITTEN_CHARS_MAX: usize = 20_000;
-/// What one notebook holds of marks, and of text in them. It is read for each answer.
+/// Maximum number of marks in one notebook, and of bytes in their text. The notebook is read for every answer.
 const MARKS_MAX: usize = 2_000;
 const MARK_BYTES_MAX: usize = 200_000;
 
@@ -72,7 +72,7 @@ impl From<NotebookEntry> for EntryShape {
 }
 
 impl EntryShape {
-    /// `None` for a mark without words of the person's own.
+    /// Returns `None` for a mark that has no text written by the person.
     pub(crate) fn of_written(mark: &NotebookMark) -> Option<Self> {
         mark.as_entry().map(Self::from)
     }
@@ -139,7 +139,7 @@ impl NotebookChange {
         now: DateTime<Utc>,
     ) -> Result<LineKey, Problem> {
         let text = entry_text(text)?;
-        // The same words make one entry, so a request can be repeated.
+        // The key is derived from the text, so a repeated request doesn't add a second entry.
         let key = LineKey(Uuid::new_v5(
             &of.owner,
             format!("{}/{}/{text}", of.world, of.character).as_bytes(),
@@ -156,7 +156,7 @@ impl NotebookChange {
         Ok(key)
     }
 
-    /// What is `None` stays as it is.
+    /// Changes an entry's text, its pin, or both. An argument of `None` leaves that part unchanged.
     pub(super) fn change(
         &mut self,
         entry: &NotebookEntry,
@@ -216,6 +216,7 @@ impl NotebookChange {
         if self.keep.is_empty() && self.remove.is_empty() {
             return Ok(());
         }
+
         let marks = app
             .store
             .notebook_marks(&of.world, &of.character, &[of.owner])
@@ -227,6 +228,7 @@ impl NotebookChange {
             .map(|(_, mark)| mark)
             .filter(|mark| !mark.is_withholding() && !is_changed(&mark.key));
         let after: Vec<_> = others.chain(&self.keep).collect();
+
         let bytes: usize = after
             .iter()
             .filter_map(|mark| mark.text.as_ref())
@@ -244,7 +246,7 @@ impl NotebookChange {
             .withhold_answers_to_entries(of, self.taken_back)
             .await?;
 
-        // An export lists the memories that have a row.
+        // An export lists only the memories that have a row, so make sure that this one has one.
         let memory = app.store.memory(of).await?;
         if memory.revision == 0 {
             app.store.keep_memory(of, &memory, false).await?;

@@ -1,4 +1,4 @@
-//! What a character had in mind for one answer.
+//! The memories that a character recalled for one answer.
 
 use super::notebook::{EntryList, entries};
 use crate::api::talk::door::LinePath;

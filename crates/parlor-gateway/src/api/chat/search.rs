@@ -136,7 +136,8 @@ impl TalkSearch<'_> {
         self.is_spent() || oldest.is_some_and(|oldest| oldest.at > at)
     }
 
-    fn fits(&mut self, text: &str) -> bool {
+    /// True if the text has all the words. This counts the line against the search's limits.
+    fn matches(&mut self, text: &str) -> bool {
         self.lines_left = self.lines_left.saturating_sub(1);
         self.bytes_left = self.bytes_left.saturating_sub(text.len());
         let text = searchable(text);
@@ -165,7 +166,7 @@ impl TalkSearch<'_> {
             before = lines.first().map_or(0, |line| line.order);
             for line in lines.into_iter().rev() {
                 at = line.at;
-                if self.fits(&line.text) {
+                if self.matches(&line.text) {
                     self.add(FoundTalkLine::of(talk, chat.as_ref(), line));
                 }
             }

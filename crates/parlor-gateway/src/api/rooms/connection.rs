@@ -1,4 +1,4 @@
-//! `GET /ws/rooms/{id}`: the way into a room over a WebSocket.
+//! `GET /ws/rooms/{id}`: connects a person to a room over a WebSocket.
 
 use crate::api::talk::client::TalkClient;
 use crate::api::talk::door::TalkDoor;
@@ -56,6 +56,7 @@ async fn enter(
     };
     let token = query.token.as_deref();
     let person = handshake::person(&app.auth, ROUTE, (&method, &headers), token).await;
+
     let limits = app.limits;
     handshake::bounded(upgrade, limits.text_bytes_max).on_upgrade(move |socket| async move {
         match (person, id.parse()) {
@@ -75,7 +76,7 @@ async fn serve(
     (id, query): (ConversationId, RoomQuery),
 ) {
     let signed_in = app.auth.watch(&person);
-    // What is boxed here takes no space in the task for as long as the connection is open.
+    // The futures are boxed, so that they take no space in the task while the connection stays open.
     let (client, first) = match Box::pin(join(&app, &person, id, &query)).await {
         Ok(joined) => joined,
         Err(error) => {
@@ -87,7 +88,7 @@ async fn serve(
     connection.serve(first, &signed_in).await;
 }
 
-/// Connects somebody to the room's table. Returns their first frame too.
+/// Subscribes the person to the room, after accepting any invitation in the query. Also returns the first frame.
 async fn join(
     app: &AppState,
     person: &Person,

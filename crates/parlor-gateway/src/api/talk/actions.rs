@@ -1,4 +1,4 @@
-//! Actions as frames of their own.
+//! Sends the actions of characters, and their withdrawals, as separate frames.
 
 use crate::ws::action::ActionShape;
 use crate::ws::frame::ServerFrame;
@@ -7,15 +7,15 @@ use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, MessageId};
 use std::collections::HashMap;
 
-/// Gives one client a frame for each action and each withdrawal, once.
+/// Makes sure that one client gets exactly one frame for each action and each withdrawal.
 #[derive(Default)]
 pub(super) struct ActionFrames {
-    /// The revision at which the client has each line that it has seen change.
+    /// For each line that has changes, the latest revision that the client has received.
     revisions: HashMap<MessageId, u32>,
 }
 
 impl ActionFrames {
-    /// For a line that the client has not had.
+    /// The frames for a line that is new to the client.
     pub(super) fn of_line(&mut self, talk: ConversationId, line: &RoomLine) -> Vec<Utf8Bytes> {
         if !line.changes.is_none() {
             self.revisions.insert(line.id, line.changes.revision);
@@ -35,7 +35,7 @@ impl ActionFrames {
     }
 }
 
-/// What the revisions from `first` on have brought. An action that they both took and withdrew is left out.
+/// The frames for revision `first` and later ones. An action that was both taken and withdrawn in them is left out.
 fn frames_since(session_id: ConversationId, line: &RoomLine, first: u32) -> Vec<Utf8Bytes> {
     let taken_here = line
         .changes

@@ -1,4 +1,4 @@
-//! A client of a talk, whatever carries its frames.
+//! A client of a talk, independent of the transport that carries its frames.
 
 use super::door::TalkDoor;
 use super::encoder::{FrameEncoder, FrameSet};
@@ -12,7 +12,7 @@ pub(crate) struct TalkClient {
 }
 
 impl TalkClient {
-    /// `talk` is as it was on subscribing.
+    /// `talk` is the state of the talk when the subscription began.
     pub(crate) fn new(
         door: TalkDoor,
         talk: &Room,

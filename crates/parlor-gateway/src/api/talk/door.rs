@@ -44,7 +44,7 @@ impl TalkDoor {
 /// The talk that a path names. One under `/me/sessions` must be a chat, and one under `/me/rooms` a room.
 pub(crate) struct TalkPath(pub(crate) TalkForm, pub(crate) TalkRef);
 
-/// The same, and one of its lines.
+/// Like [`TalkPath`], for a path that also names one of the talk's lines.
 pub(crate) struct LinePath(
     pub(crate) TalkForm,
     pub(crate) TalkRef,

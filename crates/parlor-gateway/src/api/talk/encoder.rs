@@ -24,33 +24,33 @@ pub(crate) trait FrameSet: Sync {
     /// Parses a frame that the client has sent.
     fn read(&self, frame: &str, door: &TalkDoor) -> Result<SeatRequest, FrameMistake>;
 
-    /// Why a socket is closed once the talk, or the seat in it, is gone.
+    /// The reason with which a socket is closed when the talk, or the client's seat in it, no longer exists.
     fn gone(&self) -> CloseReason;
 }
 
-/// A chat's frames, on which a room's are built.
+/// The frames of a chat. Those of a room extend them.
 pub(crate) struct ChatFrames {
-    /// Commands and notices, besides lines, their pieces, `typing` and `help`.
+    /// True if the set has commands and notices. Every set has lines, their pieces, `typing` and `help`.
     pub(crate) has_commands: bool,
 }
 
 impl ChatFrames {
-    /// The first version.
+    /// The first version of the protocol, which has no commands.
     pub(crate) const LINES: &Self = &Self {
         has_commands: false,
     };
     pub(crate) const ALL: &Self = &Self { has_commands: true };
 }
 
-/// Tracks which lines one client has.
+/// Encodes updates for one client, and tracks which lines it has received.
 pub(crate) struct FrameEncoder {
     talk: ConversationId,
     reader: SeatNumber,
     pub(super) set: &'static dyn FrameSet,
     crisis: Option<Arc<CrisisHelp>>,
-    /// The order of the latest line that was sent, or said before the client came.
+    /// The order of the latest line that was sent, or that was said before the client connected.
     last: u32,
-    /// Set if the client has asked for them.
+    /// Present if the client has asked for the frames of actions.
     pub(super) actions: Option<Box<ActionFrames>>,
 }
 
@@ -76,6 +76,7 @@ impl FrameEncoder {
         if let TalkUpdate::Lines(lines) = update {
             return lines.iter().flat_map(|line| self.line(line)).collect();
         }
+
         let mut frames = match (self.set.notice(self.talk, update), update) {
             (Some(frame), TalkUpdate::Changed(named)) => self.with_help(frame, &named.line),
             (frame, _) => Vec::from_iter(frame),
@@ -97,12 +98,12 @@ impl FrameEncoder {
         frames
     }
 
-    /// True if no update will bring this line any more.
+    /// True if this line was already sent or predates the connection, so that no later update will carry it.
     pub(crate) fn has_passed(&self, line: &RoomLine) -> bool {
         line.order <= self.last
     }
 
-    /// The frame for a line once more, if it has passed.
+    /// The frame for a resent line, unless an update is still going to carry that line.
     pub(crate) fn repeated(&self, named: &NamedRoomLine) -> Option<Utf8Bytes> {
         self.has_passed(&named.line)
             .then(|| self.set.line(self.talk, named))

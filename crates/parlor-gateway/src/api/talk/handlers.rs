@@ -59,14 +59,14 @@ pub(crate) async fn change(
     person: Person,
     State(door): State<TalkDoor>,
     TalkPath(_, talk): TalkPath,
-    JsonBody(wish): JsonBody<TalkWish>,
+    JsonBody(request): JsonBody<TalkWish>,
 ) -> Result<Response, Problem> {
     let account = person.account.0;
-    if wish == TalkWish::default() {
+    if request == TalkWish::default() {
         door.talks.find(account, talk).await?;
         return Err(TalkWish::nothing_to_change());
     }
-    let changed = door.talks.change(account, talk, wish.into()).await?;
+    let changed = door.talks.change(account, talk, request.into()).await?;
     talk_json(&door, &person, changed).await
 }
 

@@ -149,7 +149,7 @@ impl TalkOptionsShape {
         }
     }
 
-    /// As this member sees them. The greeting of a room that began as a chat belongs to its story.
+    /// The room's options as this member sees them. The greeting of a room that began as a chat belongs to its story.
     pub(crate) fn of_room(room: &Room, account: Uuid, world: Option<&World>) -> Self {
         let is_owner = room.owner == account;
         let was_chat = room.state.confided_through > 0;

@@ -17,9 +17,9 @@ use tokio::time::sleep;
 /// Leaves the talk on drop, however the request ends.
 pub(crate) struct RequestConnection {
     pub(crate) client: TalkClient,
-    /// As it was on connecting.
+    /// The state of the talk when the connection was made.
     pub(super) talk: Arc<Room>,
-    /// True if it waits for no answer, and so ends with its token.
+    /// True if the connection is not waiting for an answer. It then ends when its token expires.
     pub(super) is_endless: bool,
     signed_in: SignInWatch,
 }
@@ -32,7 +32,7 @@ pub(super) enum RequestEvent {
 }
 
 impl RequestConnection {
-    /// Subscribes to one of the person's talks. They already have the lines up to `after`.
+    /// Subscribes to one of the person's talks. The client already has the lines up to `after`.
     pub(crate) async fn to(
         door: TalkDoor,
         person: &Person,
@@ -43,7 +43,7 @@ impl RequestConnection {
         let visitor = door.visitor(person).await?;
         let person = person.clone();
 
-        // In a task of its own, so that a request that is cancelled halfway doesn't leak a subscription.
+        // This runs in its own task, so that a request that is cancelled halfway doesn't leak a subscription.
         let opening = tokio::spawn(async move {
             let (talk, subscription) = door.talks.subscribe(visitor, talk, after, pieces).await?;
             let frames: &dyn FrameSet = match subscription.seat.form() {
@@ -60,14 +60,14 @@ impl RequestConnection {
         opening.await.map_err(|_| Problem::internal())?
     }
 
-    /// Waits for an update, at most for `patience`.
-    pub(super) async fn next(&mut self, patience: Duration) -> RequestEvent {
+    /// Waits up to `timeout` for an update.
+    pub(super) async fn next(&mut self, timeout: Duration) -> RequestEvent {
         let shutdown = self.client.door.shutdown.clone();
         let event = tokio::select! {
             () = shutdown.cancelled() => return RequestEvent::End,
             () = self.signed_in.signed_out() => return RequestEvent::End,
             _ = self.signed_in.ended(), if self.is_endless => return RequestEvent::End,
-            () = sleep(patience) => return RequestEvent::Silence,
+            () = sleep(timeout) => return RequestEvent::Silence,
             event = self.client.subscription.next() => event,
         };
         match event {
@@ -82,7 +82,7 @@ impl RequestConnection {
         }
     }
 
-    /// Like [`Self::next`], and keeps `awaited` up to date.
+    /// Like [`Self::next`], but also keeps `awaited` up to date.
     pub(super) async fn follow(&mut self, awaited: &mut AwaitedAnswer) -> RequestEvent {
         let event = self.next(AwaitedAnswer::LOOK_EVERY).await;
         let subscription = &self.client.subscription;

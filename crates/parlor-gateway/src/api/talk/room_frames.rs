@@ -18,7 +18,7 @@ use serde::Serialize;
 use serde_json::Value;
 use uuid::Uuid;
 
-/// What the server sends besides the `status`, `help` and `error` of a chat.
+/// The frames that the server sends in addition to the `status`, `help` and `error` of a chat.
 #[derive(Debug, Serialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub(crate) enum RoomFrame<'a> {
@@ -118,6 +118,7 @@ fn read(
     let mut sent = object(text)?;
     let kind = sent.remove("type");
     let who = sent.get("who").filter(|who| !who.is_null());
+
     let command = match kind.as_ref().and_then(Value::as_str) {
         None | Some("message") => {
             let line = line_in(&mut sent, bytes_max)?;
@@ -139,7 +140,8 @@ fn read(
     Ok(SeatRequest::Seating(command))
 }
 
-/// Adds to what somebody has typed whom it is for. A blank line names the character who is to go on.
+/// Adds the addressees in `to` and `whisper` to a typed line. For a blank line, `to` names the character who should
+/// continue.
 pub(crate) fn said(
     mut typed: SeatRequest,
     to: Option<&Value>,
@@ -148,6 +150,7 @@ pub(crate) fn said(
     let whisper = whisper.filter(|to| !matches!(to, Value::Null | Value::Bool(false)));
     // `true` whispers to the members in `to`.
     let mut members = members(whisper.filter(|to| !to.is_boolean()).or(to))?;
+
     match &mut typed {
         SeatRequest::Line(line) => {
             line.to = members;

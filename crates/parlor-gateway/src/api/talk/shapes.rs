@@ -50,7 +50,7 @@ pub(crate) struct SessionShape {
 }
 
 impl SessionShape {
-    /// `person` is the name by which its owner is greeted.
+    /// `person` is the name by which the session's owner is greeted.
     pub(crate) fn of(session: Session, worlds: &Worlds, person: Option<&str>) -> Self {
         let world = worlds.get(&session.world);
         let me = world.as_ref().and_then(|world| {

@@ -18,12 +18,12 @@ pub(crate) struct TalkSocket {
     client: TalkClient,
 }
 
-/// What is sent to a request's sender alone. All other results reach them as they do everybody else.
+/// A frame for the sender of a request alone. All other results reach the sender as updates, like everybody else.
 type OwnReply = Result<Option<Utf8Bytes>, TalkError>;
 
-// What is boxed here takes no space in the task for as long as the connection is open.
+// Short-lived futures are boxed here, so that they take no space in the task while the connection stays open.
 impl TalkSocket {
-    /// It is boxed, as the future that serves it would otherwise hold it twice.
+    /// Returns a box, because the future of [`Self::serve`] would otherwise hold two copies of the value.
     pub(crate) fn new(socket: WebSocket, client: TalkClient) -> Box<Self> {
         let socket = TimedSocket::new(socket, client.door.limits);
         Box::new(Self { socket, client })
@@ -85,7 +85,7 @@ impl TalkSocket {
         }
     }
 
-    /// Sends an update, and all that wait behind it.
+    /// Sends an update, and any others that are queued behind it.
     async fn send_updates(&mut self, first: TalkUpdate) -> Result<(), Ending> {
         let mut next = Some(first);
         while let Some(update) = next {
@@ -117,7 +117,7 @@ impl TalkSocket {
     }
 
     async fn handle_frame(&mut self, text: &str) -> Result<(), Ending> {
-        // Or a client that sends a lot would be mistaken for a slow reader.
+        // Send queued updates first, so that a client that sends a lot is not mistaken for a slow reader.
         if let Some(update) = self.client.subscription.waiting() {
             self.send_updates(update).await?;
         }
@@ -134,6 +134,7 @@ impl TalkSocket {
             Err(mistake) => return self.socket.refuse(ServerFrame::from(mistake).text()).await,
         };
         self.socket.reset_failures();
+
         let reply = match request {
             SeatRequest::Line(line) => say(&self.client, line).await,
             SeatRequest::Command(command) => run_command(seat, command).await,
@@ -145,6 +146,7 @@ impl TalkSocket {
             }
             Some(ServerFrame::refusal(error).text())
         });
+
         match reply {
             Some(frame) => self.socket.send(frame).await,
             None => Ok(()),
@@ -154,9 +156,9 @@ impl TalkSocket {
 
 async fn say(client: &TalkClient, line: SentRoomLine) -> OwnReply {
     match client.subscription.seat.say(line).await {
-        // The echo of a resent line does not go round again, but its sender still waits for one.
+        // A resent line is not broadcast again, but its sender is still waiting for an echo.
         Ok(said) => Ok(said.and_then(|said| client.encoder.repeated(&said))),
-        // The close code says so.
+        // The client learns from the close code that the talk is gone.
         Err(TalkError::Room(RoomError::Chat(ChatError::UnknownSession(_)))) => Ok(None),
         Err(error) => Err(error),
     }

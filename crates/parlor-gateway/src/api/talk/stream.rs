@@ -26,7 +26,7 @@ pub(crate) fn is_wanted(field: Option<bool>, headers: &HeaderMap) -> bool {
     field.unwrap_or_else(|| accepted.is_some_and(|types| types.starts_with(EVENT_STREAM)))
 }
 
-/// The line with which a client's earlier stream ended.
+/// The id of the last line that a reconnecting client received, from its `Last-Event-ID` header.
 pub(crate) fn last_event(headers: &HeaderMap) -> Option<MessageId> {
     headers.get("last-event-id")?.to_str().ok()?.parse().ok()
 }
@@ -35,7 +35,7 @@ struct TalkStream {
     connection: RequestConnection,
     /// The stream ends once this answer is complete.
     awaited: Option<AwaitedAnswer>,
-    heard_at: Instant,
+    last_update_at: Instant,
 }
 
 /// Streams the lines that the caller missed, then its live updates.
@@ -47,9 +47,10 @@ pub(crate) fn respond(
     let mut live = TalkStream {
         connection,
         awaited,
-        heard_at: Instant::now(),
+        last_update_at: Instant::now(),
     };
-    let first = format!("{COMMENT}{}", live.said_before());
+
+    let first = format!("{COMMENT}{}", live.earlier_events());
     let rest = stream::unfold(live, |mut rest| async move {
         rest.next().await.map(|text| (text, rest))
     });
@@ -58,11 +59,12 @@ pub(crate) fn respond(
 }
 
 impl TalkStream {
-    /// For a request that is repeated: the events of its line and its answers, as far as they were there on connecting.
-    fn said_before(&mut self) -> String {
+    /// For a repeated request, the events of its line and of the answers that already existed when it connected.
+    fn earlier_events(&mut self) -> String {
         let Some(awaited) = &self.awaited else {
             return String::new();
         };
+
         let known_through = self.connection.talk.state.lines;
         let own = Some(&awaited.line).filter(|one| one.line.role == SpeakerRole::User);
         let lines = own.into_iter().chain(&awaited.answers);
@@ -72,21 +74,22 @@ impl TalkStream {
     }
 
     async fn next(&mut self) -> Option<String> {
-        // If they can't be read, the client asks again with its last event.
+        // If the missed lines can't be read, the stream ends, and the client reconnects with its last event id.
         let missed = self.connection.client.subscription.missed().await.ok()?;
         if !missed.is_empty() {
             return Some(missed.iter().map(|line| self.line_events(line)).collect());
         }
+
         let idle_max = self.connection.client.door.limits.idle_max;
         let silent_since = Instant::now();
-        while !self.is_complete() && self.heard_at.elapsed() <= idle_max {
+        while !self.is_complete() && self.last_update_at.elapsed() <= idle_max {
             let event = match &mut self.awaited {
                 Some(awaited) => self.connection.follow(awaited).await,
                 None => self.connection.next(KEEP_ALIVE).await,
             };
             match event {
                 RequestEvent::Update(update) => {
-                    self.heard_at = Instant::now();
+                    self.last_update_at = Instant::now();
                     return Some(self.events(&update));
                 }
                 RequestEvent::Silence if silent_since.elapsed() < KEEP_ALIVE => {}
@@ -97,7 +100,8 @@ impl TalkStream {
         None
     }
 
-    /// True once all that was awaited is sent. The store may know of a line before the connection is told.
+    /// True once the awaited answer is complete and has been sent. A line can be in the store before its update
+    /// reaches this connection.
     fn is_complete(&self) -> bool {
         let encoder = &self.connection.client.encoder;
         self.awaited.as_ref().is_some_and(|awaited| {

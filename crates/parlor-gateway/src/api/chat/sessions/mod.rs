@@ -88,7 +88,7 @@ async fn chats(talks: &Talks, owner: Uuid, query: &ListQuery) -> Result<Page<Lis
     Ok(page.await?)
 }
 
-/// `name` is the one by which the owner is greeted.
+/// `name` is the name by which the owner is greeted.
 fn list_json(talks: &Talks, page: Page<ListedTalk>, name: Option<&str>) -> SessionList {
     let List { items, next_cursor } = List::mapped(page, |listed: ListedTalk| {
         let mut shape = SessionShape::of(listed.talk.chat?, &talks.worlds, name);
