@@ -35,7 +35,7 @@ impl Answer {
             .unwrap_or_default()
     }
 
-    /// The JSON body, provided the status is this one.
+    /// Asserts that the response has this status, and returns its JSON body.
     ///
     /// # Panics
     /// The status is a different one.
@@ -52,8 +52,8 @@ impl Api {
     /// # Panics
     /// The client can't be made.
     pub fn new(base: impl Into<String>) -> Self {
-        // Built together with the binary, reqwest has TLS and wants a provider for it. An error says
-        // that one is set already.
+        // When it is built together with the binary, reqwest has TLS and needs a crypto provider. An error only means
+        // that one is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = Client::builder()
             .timeout(Duration::from_secs(40))
@@ -66,12 +66,12 @@ impl Api {
         }
     }
 
-    /// A request to be filled in.
+    /// Begins a request, to which the caller can add headers and a body.
     pub fn request(&self, method: Method, path: &str) -> RequestBuilder {
         self.client.request(method, format!("{}{path}", self.base))
     }
 
-    /// Sends it.
+    /// Sends a request, and reads the whole response.
     ///
     /// # Errors
     /// No answer came.
@@ -89,7 +89,7 @@ impl Api {
         })
     }
 
-    /// Sends it.
+    /// Like [`Api::try_send`], for a request that must get a response.
     ///
     /// # Panics
     /// No answer came.

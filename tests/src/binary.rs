@@ -4,7 +4,7 @@ use crate::dice::printed_seed;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-/// Where the binary is: what `PARLOR_TEST_BINARY` names, else beside the directory of this test.
+/// The path of the binary: `PARLOR_TEST_BINARY` if it is set, or else the one beside this test's directory.
 fn program() -> PathBuf {
     if let Some(named) = std::env::var_os("PARLOR_TEST_BINARY") {
         let path = PathBuf::from(named);
@@ -39,7 +39,7 @@ pub fn command(dir: &Path) -> Command {
         .env("HOME", dir)
         .env("RUST_BACKTRACE", "1")
         .env("PARLOR_SEED", printed_seed().to_string())
-        // No test looks for the models that this machine happens to serve.
+        // Tests must not discover any models that this machine happens to serve.
         .env("PARLOR_LLM_LOCAL__OLLAMA", "none")
         .env("PARLOR_LLM_LOCAL__LM_STUDIO", "none")
         .env("PARLOR_LLM_LOCAL__LLAMA_CPP", "none")
@@ -59,7 +59,7 @@ pub struct Ended {
 }
 
 impl Ended {
-    /// Standard output, provided it succeeded.
+    /// Asserts that the command succeeded, and returns its standard output.
     ///
     /// # Panics
     /// Its exit code is not 0.

@@ -20,7 +20,7 @@ pub struct Plain {
 /// A message as it came from a queue.
 #[derive(Debug, Clone)]
 pub struct Mail {
-    /// Its headers, those that are text.
+    /// The headers whose values are text.
     pub headers: BTreeMap<String, String>,
     pub content_type: String,
     pub message_id: String,
@@ -132,7 +132,7 @@ impl Plain {
         mails
     }
 
-    /// A queue of our own with a copy of everything that the exchange gets with this key.
+    /// Declares a private queue that receives a copy of every message that is sent to the exchange with this key.
     pub async fn copy_of(&self, exchange: &str, key: &str) -> String {
         let options = QueueDeclareOptions {
             exclusive: true,
@@ -174,7 +174,7 @@ impl Plain {
         .await;
     }
 
-    /// Puts something into a queue.
+    /// Publishes a message to a queue.
     pub async fn put(&self, queue: &str, headers: &[(&str, &str)], body: &[u8]) {
         let mut table = FieldTable::default();
         for (name, value) in headers {
@@ -198,9 +198,9 @@ impl Plain {
         );
     }
 
-    /// Messages that wait in a queue, and its consumers; `None` when there is no such queue.
+    /// The numbers of waiting messages and of consumers, or `None` if there is no such queue.
     pub async fn depth(&self, queue: &str) -> Option<(u32, u32)> {
-        // A refusal closes the channel, so this has one of its own.
+        // The broker closes the channel if the queue is missing, so use a separate channel.
         let channel = self
             .connection
             .create_channel()

@@ -20,7 +20,7 @@ pub struct Signed {
 }
 
 impl Signed {
-    /// Signs up, and in.
+    /// Creates an account and signs in to it.
     ///
     /// # Panics
     /// The server refuses.
@@ -84,7 +84,7 @@ impl Socket {
         Self::open_with(base, path, &[]).await
     }
 
-    /// The same with these headers, as a page sends its cookie and origin.
+    /// Like [`Socket::open`], with additional headers, such as the cookie and origin that a page sends.
     ///
     /// # Errors
     /// The server is unreachable or refuses.
@@ -132,7 +132,7 @@ impl Socket {
     /// # Panics
     /// Nothing arrives in time, or the frame is not JSON.
     pub async fn next(&mut self) -> Result<Value, Code> {
-        // Pings don't put this off, but a server may be recovering from a kill.
+        // Pings don't extend the deadline. It is long because the server may be recovering from a kill.
         let deadline = tokio::time::Instant::now() + 3 * SOON;
         loop {
             let next = tokio::time::timeout_at(deadline, self.0.next()).await;

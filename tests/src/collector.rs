@@ -29,7 +29,7 @@ pub struct Told {
     /// Start and end, in nanoseconds.
     pub times: (u64, u64),
     pub failed: bool,
-    /// What it was about.
+    /// The span's attributes, by name.
     pub attributes: BTreeMap<String, String>,
     /// Ids of the traces that it is linked with.
     pub links: Vec<String>,

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-/// The seed of every run that names no other.
+/// The seed that is used unless `PARLOR_TEST_SEED` is set.
 const USUAL_SEED: u64 = 7;
 
 /// The seed of a test's own dice and of the worlds that it runs: `PARLOR_TEST_SEED`, or the usual one. It is printed,
@@ -53,8 +53,7 @@ impl Dice {
         &from[at]
     }
 
-    /// Sleeps for a random time, up to `longest`. This waits for nothing: it lets the test act at a moment that the
-    /// server does not expect.
+    /// Sleeps for a random time, up to `longest`, so that the test acts at a moment that the server does not expect.
     pub async fn moment(&mut self, longest: Duration) {
         let longest_us = u64::try_from(longest.as_micros())
             .unwrap_or(u64::MAX)

@@ -20,7 +20,7 @@ call=$HOME/.calls/$$
 "#;
 /// The reader has a job of their own in this terminal, which a document must leave alone.
 const OWN_JOB: &str = "/bin/sleep 600 & echo $! >> .own";
-/// Shells have a `kill` of their own; and `$RANDOM` would differ.
+/// Shells have a built-in `kill`, which must be replaced too, and `$RANDOM` would differ between runs.
 const SET_UP: &str = "kill() { \"$HOME/.bin/kill\" \"$@\"; }; unset RANDOM";
 
 /// The result of a dry run.
@@ -33,10 +33,10 @@ pub struct DryRun {
 }
 
 impl DryRun {
-    /// Types these boxes into one terminal, one after the other.
+    /// Types these code blocks into one terminal, one after the other.
     ///
     /// # Panics
-    /// A box does not end.
+    /// A block does not end.
     pub async fn of(boxes: &[CodeBox], program: ShellProgram) -> Self {
         let home = tempfile::tempdir().expect("a test can have a directory");
         stand_in(home.path(), boxes);
@@ -63,7 +63,7 @@ impl DryRun {
         run
     }
 
-    /// Reads what the stand-ins have written.
+    /// Reads the calls that the stubs have recorded.
     fn read(&mut self, home: &TempDir, program: ShellProgram) {
         let here = home.path().display().to_string();
         let files = std::fs::read_dir(home.path().join(".calls")).expect("it was made");
@@ -94,7 +94,7 @@ impl DryRun {
     }
 }
 
-/// Puts a stand-in wherever a word of the boxes might be a program.
+/// Installs a stub for every word of the code blocks that might name a program.
 fn stand_in(home: &Path, boxes: &[CodeBox]) {
     let bin = home.join(".bin");
     let script = home.join(".stand-in");
@@ -116,12 +116,12 @@ fn stand_in(home: &Path, boxes: &[CodeBox]) {
     {
         let program = match word.split_once('/') {
             None => bin.join(word),
-            // A program of the checkout: there is nothing else in it.
+            // This path names a program in the checkout, which is otherwise empty.
             Some(_) => home.join(word),
         };
         let made = program.parent().map(std::fs::create_dir_all);
         if made.is_some_and(|made| made.is_ok()) {
-            // Some words name directories that are there by now.
+            // This fails for words that name a directory which has been created by now.
             let _ = symlink(&script, program);
         }
     }

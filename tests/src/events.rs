@@ -31,8 +31,8 @@ impl Events {
     /// # Panics
     /// The server refuses, or is unreachable.
     pub async fn open(base: &str, query: &str, last_id: Option<&str>) -> Self {
-        // Built together with the binary, reqwest has TLS and wants a provider for it. An error says
-        // that one is set already.
+        // When it is built together with the binary, reqwest has TLS and needs a crypto provider. An error only means
+        // that one is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let client = reqwest::Client::builder()
             .no_proxy()

@@ -10,7 +10,7 @@ use std::path::Path;
 /// A conversation as it is stored.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Talk {
-    /// The one it branched off from.
+    /// The conversation that this one branched off from.
     pub parent: Option<String>,
     /// Whether it is over.
     pub closed: bool,
@@ -35,7 +35,7 @@ pub struct Ledger {
     pub duplicate_ids: u64,
 }
 
-/// What a ledger adds up to.
+/// The totals of a ledger.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     pub conversations: usize,
@@ -172,7 +172,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Whether everything has been said and nothing is on its way.
+    /// Whether all conversations have ended and no message is in flight.
     pub fn is_over(&self) -> bool {
         self.in_hand + self.parked == 0 && self.talks.values().all(|talk| talk.closed)
     }

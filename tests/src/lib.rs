@@ -1,5 +1,5 @@
-//! What the black-box tests stand on: the binary as a process, the servers it talks to, a world of
-//! its own for every test, and plain clients (HTTP, AMQP, SQL) that know nothing of Parlor's code.
+//! Helpers for the black-box tests: the binary as a process, the servers that it uses, a separate world for every test,
+//! and plain clients (HTTP, AMQP, SQL) that know nothing of Parlor's code.
 //!
 //! ```text
 //! Scratch   a directory, a world, a database and queue names that no other test uses
@@ -7,7 +7,7 @@
 //!       └ Api       asks it over HTTP
 //! ```
 //!
-//! A helper that can't do what it is asked panics and says why: in a test that is the report.
+//! A helper that fails panics with the reason, which becomes the test's failure message.
 
 mod api;
 mod binary;

@@ -6,13 +6,13 @@ use std::io::{BufRead, BufReader, Read};
 use std::sync::Arc;
 use std::time::Instant;
 
-/// Lines that are kept.
+/// Maximum number of lines that are kept.
 const LINES_MAX: usize = 20_000;
 
 /// A role that `--split` started.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Role {
-    /// Its process, while it is not known to have ended.
+    /// Its process id, unless the process is known to have ended.
     pub pid: Option<u32>,
     /// Where it listens, once it is ready.
     pub address: Option<String>,

@@ -1,4 +1,4 @@
-//! The boxes of a Markdown file: blocks between fences, with what is written after them.
+//! The fenced code blocks of a Markdown file, each with the text that follows it.
 
 /// A block of code.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -9,11 +9,11 @@ pub struct CodeBox {
     pub info: String,
     /// The text between the fences.
     pub text: String,
-    /// What is written between it and the next one.
+    /// The text between this block and the next one.
     pub after: String,
 }
 
-/// All boxes of a file, from top to bottom.
+/// All code blocks of a file, from top to bottom.
 pub fn boxes(markdown: &str) -> Vec<CodeBox> {
     let mut boxes: Vec<CodeBox> = Vec::new();
     let mut lines = markdown.lines().enumerate();

@@ -15,7 +15,7 @@ pub fn python_with(packages: &[&str]) -> PathBuf {
     let wanted = packages.join(" ");
     let dir = target.join("python-for-tests").join(packages[0]);
     std::fs::create_dir_all(&dir).expect("target/ can be written");
-    // Other tests may want the same at the same time.
+    // Other tests may be installing the same packages at the same time.
     let lock = File::create(dir.join("lock")).expect("target/ can be written");
     lock.lock().expect("a file can be locked");
     let python = dir.join("venv/bin/python");

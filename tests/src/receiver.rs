@@ -11,7 +11,7 @@ use tokio::task::JoinHandle;
 #[derive(Debug, Clone)]
 pub struct Received {
     pub path: String,
-    /// By their names in lower case.
+    /// The headers, by their names in lower case.
     pub headers: BTreeMap<String, String>,
     pub body: String,
     /// The status that it was answered with.
@@ -35,7 +35,7 @@ impl Receiver {
         Self::with_headers("", answer).await
     }
 
-    /// The same with these header lines in each answer.
+    /// Like [`Receiver::start`], but adds these header lines to each response.
     pub async fn with_headers(
         headers: &'static str,
         answer: impl Fn(&str, &str) -> (u16, String) + Send + 'static,

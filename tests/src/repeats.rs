@@ -1,4 +1,4 @@
-//! How often a test repeats what might go wrong.
+//! How often a test repeats a step that might fail only rarely.
 
 use std::sync::LazyLock;
 

@@ -1,4 +1,4 @@
-//! A place for one test.
+//! An isolated environment for one test.
 
 use crate::binary::{Ended, command, ended};
 use crate::broker::Plain;
@@ -48,19 +48,20 @@ impl Directory {
 }
 
 impl Scratch {
-    /// A place with a world whose characters gossip now and then (0.1 per line heard).
+    /// An environment with a world whose characters gossip now and then (0.1 per line heard).
     pub async fn new(setting: Setting) -> Self {
         Self::with_gossip(setting, 0.1).await
     }
 
-    /// A place with a world whose characters gossip with this probability.
+    /// An environment with a world whose characters gossip with this probability.
     pub async fn with_gossip(setting: Setting, gossip: f64) -> Self {
         let dir = directory();
         let world = TestWorld::write(dir.path(), gossip);
         Self::with(setting, dir, world).await
     }
 
-    /// A place on the given servers, in roles, with a world whose characters gossip with this probability.
+    /// An environment on the given servers, with a process per role and a world whose characters gossip with this
+    /// probability.
     pub fn with_gossip_on(bus: String, database: Database, gossip: f64) -> Self {
         let dir = directory();
         let world = TestWorld::write(dir.path(), gossip);
@@ -73,15 +74,15 @@ impl Scratch {
         }
     }
 
-    /// A place with a world whose characters people talk with.
+    /// An environment with a world whose characters people talk with.
     pub async fn for_people(setting: Setting) -> Self {
         let dir = directory();
         let world = TestWorld::for_people(dir.path());
         Self::with(setting, dir, world).await
     }
 
-    /// A place with the bundled world. Its names on the bus are fixed, so at most one test may
-    /// have it on a broker.
+    /// An environment with the bundled Friends. That world's names on the bus are fixed, so at most one test may use it
+    /// on a broker.
     pub async fn friends(setting: Setting) -> Self {
         Self::with(setting, directory(), TestWorld::friends()).await
     }
@@ -103,35 +104,35 @@ impl Scratch {
         }
     }
 
-    /// A place with a world that bots join, and these lines of `[routing]`. A bot that is silent for four seconds is
-    /// removed.
+    /// An environment with a world that bots join, and these lines of `[routing]`. A bot that is silent for four
+    /// seconds is removed.
     pub async fn of_bots(setting: Setting, routing: &str) -> Self {
         let quick = "lease_seconds = 4\npatience_seconds = 8";
         Self::of_such_bots(setting, routing, quick).await
     }
 
-    /// A place with a world that bots join, and these lines of `[routing]` and `[mechanics.bots]`.
+    /// An environment with a world that bots join, and these lines of `[routing]` and `[mechanics.bots]`.
     pub async fn of_such_bots(setting: Setting, routing: &str, mechanic: &str) -> Self {
         let dir = directory();
         let world = TestWorld::of_bots(dir.path(), routing, mechanic);
         Self::with(setting, dir, world).await
     }
 
-    /// The same place, with another broker.
+    /// The same environment, with another broker.
     #[must_use]
     pub fn on_bus(mut self, amqp: String) -> Self {
         self.amqp = Some(amqp);
         self
     }
 
-    /// The same place, with another database.
+    /// The same environment, with another database.
     #[must_use]
     pub fn on_store(mut self, database: Database) -> Self {
         self.database = Some(database);
         self
     }
 
-    /// A place on the given servers.
+    /// An environment on the given servers.
     pub async fn on(setting: Setting, amqp: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::write(dir.path(), 0.1);
@@ -144,12 +145,12 @@ impl Scratch {
         }
     }
 
-    /// A place on the servers of the tests with a world whose characters people talk with, in roles.
+    /// Like [`Scratch::for_people_on`], on the servers that the tests share.
     pub async fn for_people_in_roles() -> Self {
         Self::for_people_on(amqp_url(), Database::fresh().await).await
     }
 
-    /// A place on the given servers with a world whose characters people talk with, in roles.
+    /// An environment on the given servers, with a process per role and a world whose characters people talk with.
     pub async fn for_people_on(amqp: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::for_people(dir.path());
@@ -162,12 +163,12 @@ impl Scratch {
         }
     }
 
-    /// A place with a bundled world, of fixed names on the bus.
+    /// An environment with a bundled world, whose names on the bus are fixed.
     pub async fn bundled(setting: Setting, world: TestWorld) -> Self {
         Self::with(setting, directory(), world).await
     }
 
-    /// A place on the given servers with a world whose characters travel.
+    /// An environment on the given servers, with a world whose characters travel.
     pub async fn journeys(setting: Setting, bus: String, database: Database) -> Self {
         let dir = directory();
         let world = TestWorld::journeys(dir.path());
@@ -185,7 +186,7 @@ impl Scratch {
         self.dir.path().to_path_buf()
     }
 
-    /// Writes the settings file that all commands of this place read.
+    /// Writes the settings file that all commands in this environment read.
     ///
     /// # Panics
     /// The file can't be written.
@@ -204,7 +205,7 @@ impl Scratch {
             .expect("the embedded default has no broker")
     }
 
-    /// The flags by which a command finds this place's bus and store.
+    /// The flags that point a command to this environment's bus and store.
     pub fn flags(&self) -> Vec<String> {
         let mut flags = vec![format!(
             "--data-dir={}",
@@ -219,7 +220,7 @@ impl Scratch {
         flags
     }
 
-    /// The flag for a cache that this place's processes share.
+    /// The flag for a cache that this environment's processes share.
     ///
     /// # Panics
     /// No Redis is running for the tests.
@@ -243,7 +244,7 @@ impl Scratch {
         self.parlor(&words).await
     }
 
-    /// Starts a server with everything in it, without waiting for it.
+    /// Starts a server with all roles, without waiting for it to be ready.
     pub fn launch(&self, args: &[&str]) -> Server {
         let mut command = command(self.dir.path());
         command.args(["up", &self.world.source, "--listen=127.0.0.1:0"]);
@@ -300,7 +301,7 @@ impl Scratch {
             .unwrap_or_else(|e| panic!("the store can't be read: {e:#}"))
     }
 
-    /// Whether every conversation is over and nothing is on its way.
+    /// Whether all conversations have ended and no message is in flight.
     ///
     /// # Errors
     /// The store is unreachable.
@@ -336,7 +337,7 @@ fn directory() -> Directory {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // Kafka's tests have a broker of their own, which goes with them.
+        // Tests on Kafka have their own broker, which is removed with them, so there is nothing to clean up.
         let amqp = self.amqp.clone().filter(|url| url.starts_with("amqp"));
         let Some(url) = amqp else { return };
         let world = self.world.clone();

@@ -112,7 +112,7 @@ impl Server {
         self.log.text()
     }
 
-    /// Its log, once it contains this: output is read with a short delay.
+    /// Waits until the log contains `part`, and returns the log. Output is read with a short delay.
     pub async fn log_with(&self, part: &str) -> String {
         crate::until(&format!("'{part}' is in the log"), || async {
             self.printed(part)
@@ -173,7 +173,7 @@ impl Server {
         signal(self.child.id(), "STOP");
     }
 
-    /// Lets it go on.
+    /// Resumes it after [`Server::freeze`].
     pub fn thaw(&self) {
         signal(self.child.id(), "CONT");
     }
@@ -221,7 +221,7 @@ impl Role {
         let threads = std::fs::read_dir(format!("/proc/{pid}/task")).expect("it runs");
         let nice = threads.filter_map(|thread| {
             let stat = std::fs::read_to_string(thread.ok()?.path().join("stat")).ok()?;
-            // The 19th field; the second one, in brackets, may hold blanks.
+            // `nice` is the 19th field. The second field, in parentheses, may contain spaces.
             let (_, fields) = stat.rsplit_once(')')?;
             fields.split_whitespace().nth(16)?.parse().ok()
         });

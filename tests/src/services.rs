@@ -34,12 +34,12 @@ pub struct Database {
 }
 
 impl Database {
-    /// A new one on the server of the tests.
+    /// Creates a database on the server that the tests share.
     pub async fn fresh() -> Self {
         Self::fresh_on(&named("PARLOR_TEST_POSTGRES_URL")).await
     }
 
-    /// A new one on this server.
+    /// Creates a database on this server.
     ///
     /// # Panics
     /// The server is unreachable or refuses.
@@ -89,7 +89,7 @@ pub(crate) fn apart(
     thread.join().map_err(|_| anyhow::anyhow!("it panicked"))?
 }
 
-/// The same server, another database.
+/// Replaces the name of the database in a URL.
 fn with_database(url: &str, name: &str) -> String {
     let (address, options) = url.split_once('?').unwrap_or((url, ""));
     let authority_at = address.find("://").map_or(0, |at| at + 3);
@@ -100,7 +100,7 @@ fn with_database(url: &str, name: &str) -> String {
     format!("{}/{name}{question}{options}", &address[..authority_end])
 }
 
-/// Servers of its own, for tests that break them; gone when dropped.
+/// Private servers for a test that breaks them. They are removed on drop.
 #[derive(Debug)]
 pub struct Instance {
     name: String,
@@ -132,7 +132,7 @@ impl Instance {
     /// A server's address; it stays the same over a restart.
     ///
     /// # Panics
-    /// It was not asked for.
+    /// The server was not named in [`Instance::up`].
     pub fn url(&self, server: &str) -> &str {
         &self.urls[server]
     }

@@ -16,10 +16,10 @@ use std::time::Duration;
 const ROWS: NonZeroU16 = NonZeroU16::new(40).unwrap();
 const COLUMNS: NonZeroU16 = NonZeroU16::new(160).unwrap();
 
-/// The shells that people have.
+/// The shells that readers of the docs use.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ShellProgram {
-    /// The default on most other systems.
+    /// The default on most systems other than macOS.
     Bash,
     /// The default on every Mac.
     Zsh,
@@ -185,7 +185,7 @@ pub(crate) fn found(program: &str) -> Option<PathBuf> {
 
 impl Drop for Shell {
     fn drop(&mut self) {
-        // Each job is a group of its own; all are in the session that the shell began.
+        // Each job has its own process group, but all of them are in the shell's session.
         let session = self.child.id().to_string();
         let _ = std::process::Command::new("pkill")
             .args(["-KILL", "-s", &session])
@@ -208,7 +208,7 @@ impl Printout {
 
     /// What was printed since the last read.
     fn rest(&self) -> String {
-        // It is made by the first command.
+        // The file does not exist until the first command has run.
         let bytes = std::fs::read(&self.path).unwrap_or_default();
         String::from_utf8_lossy(bytes.get(self.read..).unwrap_or_default()).into_owned()
     }

@@ -51,7 +51,7 @@ impl Terminal {
         let to = screen.clone();
         let reader = std::thread::spawn(move || {
             let mut bytes = [0; 4096];
-            // It fails when nobody is on the terminal any more.
+            // Reading fails once no process has the terminal open.
             while let Some(Ok(read @ 1..)) = from.upgrade().map(|pty| (&*pty).read(&mut bytes)) {
                 to.lock().process(&bytes[..read]);
             }

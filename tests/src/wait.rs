@@ -57,7 +57,7 @@ pub(crate) fn limit() -> Sender<()> {
     std::thread::spawn(move || {
         let time = Duration::from_secs(60 * minutes);
         if ended.recv_timeout(time) == Err(RecvTimeoutError::Timeout) {
-            // Not `eprintln`: the test's own output is held back until it ends.
+            // This avoids `eprintln`, whose output the test harness holds back until the test ends.
             let _ = writeln!(
                 std::io::stderr(),
                 "{test} hangs: no end after {minutes} minutes"

@@ -14,7 +14,7 @@ pub struct TestWorld {
     /// What `parlor up` is given: a file, or the name of a bundled world.
     pub source: String,
     pub exchange: String,
-    /// What comes before a character's name in the name of a queue.
+    /// The prefix that comes before a character's name in the name of a queue.
     pub queue_prefix: String,
 }
 
@@ -71,8 +71,8 @@ impl TestWorld {
         }
     }
 
-    /// Writes a world into `dir` with seven places, six characters at home in each, who travel. The
-    /// slugs of its places begin with its name.
+    /// Writes a world into `dir` that has seven places, each the home of six characters who travel. The slugs of its
+    /// places begin with the world's name.
     ///
     /// # Panics
     /// The file can't be written.
