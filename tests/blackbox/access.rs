@@ -10,7 +10,7 @@ use rules::{RULES, Rule};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// What Ann has in each world. Nobody else ever reads it.
+/// Ann's private texts in each world, which nobody else may ever read.
 const PROMPT: &str = "keeps the vermilion ledger";
 const DIARY: &str = "zanzibarine";
 /// Characters that only Ann finds in lists.
@@ -107,12 +107,12 @@ struct Anns {
     character: String,
     unlisted: String,
     session: String,
-    /// A session that the walk turns into a room.
+    /// A session that one of the operations turns into a room.
     shared_session: String,
     line: String,
-    /// With her private character.
+    /// A room with her private character.
     room: String,
-    /// Between two others, where everybody listens who may enter the world.
+    /// A conversation between two other characters, which everybody who may enter the world can read.
     conversation: String,
 }
 
@@ -279,13 +279,13 @@ impl<'a> Operation<'a> {
         format!("{} {}", self.method, self.path)
     }
 
-    /// True if the caller loses something by it: their account, or their sign-in.
+    /// True if the operation costs the caller their account or their sign-in.
     fn is_farewell(&self) -> bool {
         ["DELETE /me", "POST /logout"].contains(&self.name().as_str())
     }
 }
 
-/// The body that the document shows, about this world.
+/// The document's example of a request body, adapted to this world.
 fn example(document: &Value, body: &Value, world: &str) -> Option<String> {
     let content = body["content"].as_object()?;
     let Some(json) = content.get("application/json") else {
@@ -413,7 +413,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
         }
     }
     assert!(wrong.is_empty(), "in {world}:\n{}", wrong.join("\n"));
-    assert_eq!(operations.len(), RULES.len(), "a rule is for no operation");
+    assert_eq!(operations.len(), RULES.len(), "a rule matches no operation");
 }
 
 /// The same world under another name, for everybody.

@@ -7,9 +7,9 @@ use std::io::Write;
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
-/// As `Signed::up` gives it to everybody.
+/// The password that `Signed::up` gives to every account.
 const PASSWORD: &str = "a long walk by the sea 77";
-/// The time within which every server knows, with some slack for a busy machine.
+/// The time within which every server notices a sign-out, with some slack for a busy machine.
 const AT_ONCE: Duration = Duration::from_secs(5);
 
 /// Signs this person in once more.
@@ -53,7 +53,7 @@ impl<'a> Open<'a> {
         }
     }
 
-    /// Everything is closed, and the token is no longer accepted.
+    /// Asserts that all connections are closed, and that the token is no longer accepted.
     async fn ends(mut self, how: &str) {
         let begun = Instant::now();
         let code = self.talk.end().await;
@@ -78,12 +78,12 @@ fn operator(scratch: &Scratch, args: &[&str], password: &str) {
     command.arg("account").args(args).args(scratch.flags());
     command.stdin(Stdio::piped()).stdout(Stdio::null());
     let mut child = command.spawn().unwrap();
-    // It may not read any.
+    // The command may end without reading its input.
     let _ = writeln!(child.stdin.take().unwrap(), "{password}");
     assert!(child.wait().unwrap().success(), "{args:?}");
 }
 
-/// Everything that signs somebody out, done at one server while they are at another.
+/// Tries every way of signing somebody out, at one server while they are connected to another.
 async fn signed_out_is_out(scratch: &Scratch, here: &Api, there: &Api, door: &str) {
     let ann = Signed::up(here, "ann").await;
     let first = again(here, &ann, PASSWORD).await;

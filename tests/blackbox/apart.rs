@@ -126,7 +126,7 @@ async fn a_separate_place_listens_on_its_port_unless_it_is_overridden_or_taken()
 
     let told = scratch.role("place", &["--name=hut"]).await;
     assert_ne!(told.address().await, own);
-    // By its name alone, as the deployments call it.
+    // Start a role by its name alone, as the deployments do.
     let first = run(&scratch, &["hut"]).await;
     assert_eq!(first.address().await, own);
     let health = first.api().await.get("/health").await.expect(200);

@@ -208,7 +208,10 @@ async fn lists(api: &Api, world: &str, id: &str) {
     assert_eq!(orders(&rest), [8, 9, 10]);
     let all = api.messages(id).await;
     let by_pages = api.all(&format!("{path}?limit=3"), "cursor").await;
-    assert_eq!(by_pages, all, "pages are the whole, without gap or repeat");
+    assert_eq!(
+        by_pages, all,
+        "the pages together hold every message exactly once"
+    );
     api.quiet(world).await;
     let newest = api
         .all(&format!("/api/worlds/{world}/messages?limit=7"), "cursor")
@@ -243,7 +246,8 @@ async fn the_alias_and_sync(api: &Api) {
     newest_first(sync);
 }
 
-/// By when they were stored; several processes may store what they said a moment apart.
+/// Asserts that messages are in the order of storing, newest first. Several processes may store their lines slightly
+/// out of order.
 fn newest_first(messages: &[Value]) {
     let times: Vec<_> = messages.iter().map(|m| time(&m["createdAt"])).collect();
     let moment = TimeDelta::milliseconds(500);
@@ -424,7 +428,7 @@ async fn pause_and_resume(setting: Setting) {
         api.get(&format!("/api/worlds/{world}")).await.expect(200)["paused"],
         true
     );
-    // What was overheard may still be on its way to be parked; nothing is said.
+    // An overheard line may still be on its way to being parked, but no new line is said.
     let still = scratch.ledger().await;
     assert_eq!(still.messages(), held.messages());
     assert!(still.parked >= held.parked);

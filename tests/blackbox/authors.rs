@@ -75,7 +75,7 @@ async fn a_model_writes_a_whole_conversation_in_one_call_and_changes_nothing_els
     assert_eq!(
         without_time(&by_model),
         without_time(&by_script),
-        "what happens is decided before"
+        "the model changes the words, but not what happens"
     );
     assert_eq!(provider.count(), PEOPLE, "one call for each conversation");
     let said = written.said().await;

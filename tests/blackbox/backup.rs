@@ -13,7 +13,7 @@ async fn parlor(scratch: &Scratch, args: &[&str]) -> Ended {
     ended(command).await
 }
 
-/// All that was said, a line each, in an order that does not depend on the store.
+/// Every message, one per line, in an order that does not depend on the store.
 async fn said(scratch: &Scratch) -> Vec<String> {
     let export = parlor(scratch, &["export", "--world", &scratch.world.name]).await;
     let mut lines: Vec<_> = export.well().lines().map(str::to_owned).collect();
@@ -21,7 +21,7 @@ async fn said(scratch: &Scratch) -> Vec<String> {
     lines
 }
 
-/// A place of its own with the same world, for what is restored.
+/// A separate environment with the same world, into which a backup is restored.
 async fn elsewhere(from: &Scratch) -> Scratch {
     let mut other = Scratch::new(from.setting).await;
     other.world = from.world.clone();
@@ -60,7 +60,11 @@ async fn a_backup_restores_the_same_data(setting: Setting) {
     let _ = parlor(&other, &restore).await.well();
     assert_eq!(said(&other).await, before);
     let twice = parlor(&other, &restore).await;
-    assert_eq!(twice.code, Some(2), "nothing is forgotten unasked");
+    assert_eq!(
+        twice.code,
+        Some(2),
+        "a restore does not replace existing data unless it is asked to"
+    );
     assert!(twice.err.contains("--replace"), "{}", twice.err);
     let mut replace = restore.to_vec();
     replace.push("--replace");
@@ -168,7 +172,7 @@ async fn nothing_is_restored_under_a_running_server(setting: Setting) {
     assert_eq!(refused.code, Some(2));
     assert!(refused.err.contains("stop it first"), "{}", refused.err);
 
-    // Another data directory has no lock to tell of the server.
+    // Another data directory has no lock that would reveal the running server.
     let other = tempfile::tempdir().unwrap();
     let store = scratch
         .flags()

@@ -8,7 +8,7 @@ use reqwest::{Method, RequestBuilder};
 use serde_json::{Value, json};
 use std::time::Duration;
 
-/// The first call uses it up.
+/// A budget that the first call uses up.
 const TINY: &str = "[limits]\ntokens_per_person_day = 5";
 
 fn over_v1(chat: &ModelChat, who: &Signed, stream: bool) -> RequestBuilder {

@@ -12,12 +12,12 @@ use std::time::Duration;
 
 const PLAN: &str = "I am going to end my life at midnight.";
 const HELP: &str = "findahelpline.com";
-/// Parts of what a model is told.
+/// Excerpts from the instructions that a model gets.
 const CRISIS_RULE: &str = "has just spoken of killing or harming themselves";
 const GENTLE_RULE: &str = "Stay gentle and attentive";
 const STORY_RULE: &str = "play on";
 
-/// That of the person's latest chat.
+/// The title of the person's latest chat.
 async fn title(chat: &ModelChat, who: &Signed) -> Value {
     who.get(&chat.api, "/me/sessions").await.expect(200)["items"][0]["title"].clone()
 }

@@ -28,7 +28,7 @@ const BURST: usize = 100;
 const END_WITHIN: Duration = Duration::from_secs(90);
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
-/// One test with accidents at a time, so that they hit the server and not each other.
+/// Only one test with accidents runs at a time, so that the tests don't disturb each other.
 static ONE_AT_A_TIME: Mutex<()> = Mutex::const_new(());
 
 #[tokio::test]
@@ -37,7 +37,7 @@ async fn roles_killed_many_times_lose_and_repeat_nothing() {
     let kills = repeats(15, 50);
     let _alone = ONE_AT_A_TIME.lock().await;
     let scratch = Scratch::new(Setting::Split).await;
-    // Every line takes the broker until a role falls behind; then it covers for the others.
+    // Every line passes through the broker until a role falls behind. Then the others use chains to cover for it.
     scratch.configure("tuning.chain = 32");
     let server = Arc::new(scratch.up(&["--pace", "0", "--quiet"]).await);
     let mut dice = Dice::printed("kills of roles");
@@ -125,7 +125,7 @@ async fn a_database_that_restarts_and_crashes_loses_and_repeats_nothing() {
     all_is_well("database restarts", restarts.0, &scratch, &restarts.1).await;
 }
 
-/// Restarts the servers of `instance` under load; true stands for a crash.
+/// Restarts the servers of `instance` under load. A value of true stands for a crash.
 async fn outages(
     instance: &Instance,
     server: &Arc<Server>,
@@ -246,7 +246,7 @@ async fn all_is_well(accident: &str, count: usize, scratch: &Scratch, started: &
     all_is_well_with(1, accident, count, scratch, started).await;
 }
 
-/// The same where each inbox has this many consumers.
+/// The same checks, for inboxes that each have this many consumers.
 async fn all_is_well_with(
     consumers: u32,
     accident: &str,
@@ -317,7 +317,7 @@ fn each_start_is_there(
         .iter()
         .filter(|id| !stored.contains(&id.replace('-', "")))
         .collect();
-    assert!(missing.is_empty(), "promised and not stored: {missing:?}");
+    assert!(missing.is_empty(), "confirmed, but not stored: {missing:?}");
     // There may also be a conversation whose start was never confirmed.
     assert!(
         tally.conversations - tally.side >= started.len(),

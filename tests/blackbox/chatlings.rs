@@ -28,7 +28,7 @@ impl Town {
         Self::with(database.url.clone(), Some(database)).await
     }
 
-    /// So many people in a store that goes with somebody else.
+    /// Puts this many people into a store that the caller owns and cleans up.
     pub(crate) async fn of(people: u64, store: String) -> Self {
         Self::peopled(people, store, None).await
     }
@@ -54,7 +54,7 @@ impl Town {
         self.parlor_in(self.dir.path(), args)
     }
 
-    /// With a data directory of its own.
+    /// A command of the binary, with its own data directory.
     pub(crate) fn parlor_at(&self, name: &str, args: &[&str]) -> Command {
         let data = self.dir.path().join(name);
         std::fs::create_dir_all(&data).unwrap();
@@ -98,13 +98,13 @@ impl Town {
         }
     }
 
-    /// The bundled world, in which they talk every minute; its file.
+    /// Writes a copy of the bundled world in which companions talk every minute, and returns its path.
     pub(crate) fn world_of_every_minute(&self) -> String {
         self.changed_world(&[(r#"["0 6 * * *", "0 18 * * *"]"#, r#"["* * * * *"]"#)])
     }
 
-    /// The bundled world, in which everybody falls out and runs away soon, and is won back at the
-    /// second attempt; its file.
+    /// Writes a copy of the bundled world in which everybody soon falls out and runs away, and is won back at the
+    /// second attempt. Returns its path.
     pub(crate) fn touchy_world(&self) -> String {
         self.changed_world(&[
             // Companions who like each other hardly ever fall out, and some teams are like that.
@@ -168,7 +168,7 @@ impl Town {
         child.wait().unwrap();
     }
 
-    /// Every line: which conversation, who, what; not when.
+    /// The conversation, speaker and text of every line, without its time.
     pub(crate) async fn said(&self) -> Vec<String> {
         let export = self.parlor(&["export", "--world", "chatlings"]);
         let mut lines: Vec<String> = ended(export)
@@ -285,7 +285,7 @@ pub(crate) async fn signed_in(api: &Api, username: &str) -> String {
     tokens.json["access_token"].as_str().unwrap().to_owned()
 }
 
-/// What somebody asks of the room.
+/// A client for one signed-in person's requests.
 pub(crate) struct Asks<'a> {
     pub(crate) api: &'a Api,
     pub(crate) token: String,
@@ -310,8 +310,8 @@ async fn a_person_sees_their_own_companions_and_nobody_elses() {
         store: "sqlite".to_owned(),
         _database: None,
     };
-    // Nobody runs away or finds anything rare by chance, and the others talk once a year. The seed can't see to
-    // that: the dice also depend on the account's id.
+    // Nobody runs away or finds anything rare by chance, and the others talk once a year. A seed can't ensure that,
+    // because the dice also depend on the account's id.
     let world = town.changed_world(&[
         ("chance = 0.10", "chance = 0.0"),
         ("chance = 0.05", "chance = 0.0"),
@@ -407,7 +407,7 @@ async fn choosing_a_companion_starts_its_first_conversation_at_any_hour() {
     }
 }
 
-/// Somebody runs away at will, and it is easy to win them back at first.
+/// Makes a companion run away on request. At first it is easy to win back.
 async fn run_away(town: &Town, world: &str, marla: &Asks<'_>, name: &str) {
     let generate = ["generate", world, "--json", "--account=marla", "--runaway"];
     let generate = |who: &str| ended(town.parlor(&[&generate[..], &[who]].concat()));
@@ -466,7 +466,7 @@ async fn choose(asks: &Asks<'_>) {
     );
     let names: std::collections::BTreeSet<_> =
         companions.iter().map(|c| c["name"].to_string()).collect();
-    assert_eq!(names.len(), 8, "each is somebody else");
+    assert_eq!(names.len(), 8, "all companions have different names");
     let again = with(asks, Method::POST, PATH, wish).await;
     assert_eq!(
         (again.status.as_u16(), &again.json["code"]),
@@ -519,7 +519,7 @@ async fn a_forecast_is_computed_from_its_own_store() {
     assert_eq!(forecast(&["--json"]).await.json_lines(), year);
 }
 
-/// Makes everything that was said three months older: a month that is over.
+/// Makes every line three months older, which puts it into a month that has ended.
 async fn age(town: &Town) {
     if town.store.starts_with("postgres") {
         use sqlx::Connection;
@@ -584,7 +584,7 @@ async fn a_month_leaves_and_comes_back(town: Town) {
         }
         assert!(
             town.said_in_full().await == all,
-            "as it was, also when it is put back twice"
+            "the lines are unchanged, even after a second restore"
         );
     }
     let broken = archive.join("broken.gz");

@@ -313,7 +313,7 @@ async fn a_token_that_outlives_its_account_opens_nothing() {
     Api::send(request).await.expect(401);
 }
 
-/// What a person says in the middle of faults, and when they give up on an answer.
+/// The number of lines that a person says during the faults.
 const LINES: u64 = 8;
 
 /// Talks until every line is answered, whatever happens to the server. Returns the orders of the lines as they were
@@ -346,7 +346,7 @@ async fn talk(server: &Server, ann: &Signed, n: u128) -> (String, Vec<u64>) {
                 return (session.unwrap_or_default(), seen);
             }
             if !waits && session.is_some() && said < LINES {
-                // Said again after a fault, it is the same line.
+                // A line that is resent after a fault is still the same line.
                 let id = Uuid::from_u128(n << 64 | u128::from(said + 1));
                 let frame = json!({ "content": format!("line {}", said + 1), "id": id });
                 if socket.send(frame.to_string()).await.is_err() {
@@ -401,7 +401,7 @@ async fn nothing_is_lost_or_said_twice_while_services_are_killed() {
     assert_eq!(
         nice("mind"),
         nice("chat-ws"),
-        "answers starve beside no busy program"
+        "mind has the same priority as chat-ws, so busy programs do not starve it"
     );
     let api = Api::new(server.roles()["gateway"].address.clone().unwrap());
     let mut people = Vec::new();
@@ -424,7 +424,7 @@ async fn nothing_is_lost_or_said_twice_while_services_are_killed() {
     let mut lines = 0;
     for (ann, (session, seen)) in people.iter().zip(talked) {
         let expected: Vec<_> = (1..=2 * LINES).collect();
-        assert_eq!(seen, expected, "every line is told once and in order");
+        assert_eq!(seen, expected, "every line is received once and in order");
         let path = format!("/me/sessions/{session}/messages?limit=200");
         let stored = ann.get(&api, &path).await.expect(200);
         let stored = stored["items"].as_array().unwrap();
@@ -690,7 +690,7 @@ async fn a_models_reply_is_streamed() {
             "One word after the other, as they come to mind."
         );
         assert_eq!(count > 0, pieces, "{count} pieces");
-        // The end of it comes with the whole line.
+        // The last piece may arrive only as part of the whole line.
         let whole = answer["content"].as_str().unwrap();
         assert!(whole.starts_with(&shown), "{shown}");
     }

@@ -495,7 +495,11 @@ async fn background_conversations_stay_scripted_until_the_model_is_enabled_for_t
     );
     connect(&api, &pasted).await.expect(200);
     assert!(!uses_model(&api).await);
-    assert_eq!(provider.count(), 1, "only the test");
+    assert_eq!(
+        provider.count(),
+        1,
+        "the only call is the test of the connection"
+    );
 
     switch_on(&api, "friends").await;
     server.kill();

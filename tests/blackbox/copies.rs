@@ -35,7 +35,7 @@ on_both_stores! {
     long_talks_count_by_their_bytes
 }
 
-/// With guests, and one line of the characters' for each of a person's.
+/// Starts a server that admits guests, and whose characters say one line for each line of a person.
 async fn start(setting: Setting, lines_per_minute: u32) -> ModelChat {
     let settings = format!("guests = true\n[limits]\nlines_per_minute = {lines_per_minute}");
     let with_rooms = |world| format!("{world}\n[mechanics.rooms]\nlines_max = 1\n");
@@ -507,7 +507,7 @@ async fn a_deleted_account_leaves_no_title_and_no_line_on_an_open_page(setting: 
     until_erased(&chat, "Divorce").await;
 }
 
-/// What a store holds that was written before branches and departures were recorded.
+/// Makes the store look like one that was written before branches and departures were recorded.
 const AS_STORED_EARLIER: &str = "
     UPDATE rooms SET state = json_remove(state, '$.branched_from', '$.titled_by');
     UPDATE sessions SET branched_from = NULL;
@@ -569,7 +569,7 @@ async fn rooms_and_branches_that_were_stored_earlier_follow_the_same_rules() {
     );
 }
 
-/// 70 lines have 700 kB, and 420 more than a branch takes.
+/// 70 lines have 700 kB, and 420 lines exceed the size limit of a branch.
 async fn long_talks_count_by_their_bytes(setting: Setting) {
     const LINES: usize = 420;
     let chat = start(setting, 700).await;
@@ -603,7 +603,7 @@ async fn long_talks_count_by_their_bytes(setting: Setting) {
     );
     let branch = ann.branch(&room, &lines[69]).await;
     assert_eq!(ann.lines(&branch).await.as_array().unwrap().len(), 70);
-    // Each counts as 63 lines, so two windows of the quota don't take twenty.
+    // Each branch counts as 63 lines, so even two windows of the quota don't allow twenty branches.
     let mut made = 0;
     while ann.try_branch(&room, &lines[399]).await.status != 429 {
         made += 1;

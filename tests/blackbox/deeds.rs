@@ -183,7 +183,7 @@ async fn a_room_gets_each_answer_once_even_if_mind_is_killed() {
         chat.server.roles()[role].kill();
         let answer = seat.socket.until("ai_response").await;
         expected.extend([role.to_owned(), text(&answer["content"])]);
-        // Only the one who asks the model has to ask it again.
+        // The model is called again only if the process that was calling it was killed.
         let calls = if role == "mind" { 2 } else { 1 };
         assert_eq!(chat.provider.count(), asked + calls, "{role}");
     }

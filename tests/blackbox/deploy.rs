@@ -92,7 +92,7 @@ async fn a_password_can_be_read_from_a_file() {
 #[ignore = "needs servers: make test"]
 async fn roles_run_beside_a_gateway_without_being_told_a_port() {
     let scratch = Scratch::new(Setting::Shared).await;
-    // Where it can't be had, a server is there already.
+    // Occupy the gateway's port. If that fails, another server is already occupying it.
     let _gateway = std::net::TcpListener::bind("127.0.0.1:8000");
     let mut command = command(&scratch.dir());
     command
@@ -134,7 +134,7 @@ async fn a_chat_ws_is_replaced_without_a_lost_session() {
         role("relay").await,
     ];
     let mut old = role("chat-ws").await;
-    // As Deployments do it: the new one is ready before the old one is asked to go.
+    // As in a Kubernetes Deployment, the new process is ready before the old one is asked to stop.
     let new = role("chat-ws").await;
     let ann = Signed::up(&gateway.api().await, "ann").await;
     let path = format!("tony-stark?token={}", ann.token);

@@ -31,14 +31,14 @@ impl Report {
         }
     }
 
-    /// What a check that passed found.
+    /// The finding of a check that passed.
     fn good(&self, check: &str) -> &str {
         let (ok, detail, _) = self.line(check);
         assert!(ok, "{check}: {}", self.ended.out);
         detail
     }
 
-    /// What a check that failed found, and the remedy.
+    /// The finding and the remedy of a check that failed.
     fn bad(&self, check: &str) -> (&str, &str) {
         let (ok, detail, remedy) = self.line(check);
         assert!(!ok, "{check}: {}", self.ended.out);
@@ -229,7 +229,11 @@ async fn the_doctor_finds_a_failing_websocket() {
         .get(&gateway.api().await, "/me/sessions")
         .await
         .expect(200);
-    assert_eq!(sessions["items"], json!([]), "to ask begins no session");
+    assert_eq!(
+        sessions["items"],
+        json!([]),
+        "the check does not begin a session"
+    );
 
     // Signed with another key, and no token at all.
     let (signed, _) = ann.token.rsplit_once('.').unwrap();
@@ -268,7 +272,7 @@ async fn the_doctor_finds_a_failing_websocket() {
     assert!(report.bad("auth").0.starts_with("nobody answers at "));
     assert!(
         report.good("token").starts_with("good"),
-        "who is signed in stays so"
+        "existing tokens stay valid"
     );
     door.kill();
     let report = chat.doctor(&asked).await;

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 use uuid::Uuid;
 
-/// What a line has at every door.
+/// The fields that a line has in every API.
 const LINE_FIELDS: [&str; 7] = [
     "role", "content", "order", "versions", "chosen", "deleted", "help",
 ];
@@ -48,7 +48,7 @@ impl Shape {
         }
     }
 
-    /// What follows `/ws/`.
+    /// The part of the socket's path after `/ws/`.
     pub(crate) fn socket_path(self, talk: &str, who: &Signed) -> String {
         match self {
             Self::Chat => format!("tony-stark?token={}&session={talk}", who.token),
@@ -68,7 +68,7 @@ enum Way {
     Events,
 }
 
-/// One person in one talk. Deeds are given as the frames of the WebSocket.
+/// One person in one talk. Commands are given in the form of WebSocket frames.
 struct Door<'a> {
     chat: &'a ModelChat,
     who: Signed,
@@ -119,7 +119,7 @@ impl<'a> Door<'a> {
         lines.find(|line| line["id"] == *id).unwrap()
     }
 
-    /// Does a deed. Returns the frames that come of it up to one of the type `last`, or an error.
+    /// Sends a command. Returns the resulting frames, up to one of the type `last` or an error.
     async fn act(&mut self, deed: Value, last: &str) -> Vec<Value> {
         let mut frames = match &mut self.socket {
             Some(socket) => over_socket(socket, deed, last).await,
@@ -172,7 +172,7 @@ async fn over_socket(socket: &mut Socket, deed: Value, last: &str) -> Vec<Value>
     }
 }
 
-/// The frames that say what the response to a line says.
+/// Converts the HTTP response to a line into the equivalent frames.
 fn frames_in(answer: &Answer) -> Vec<Value> {
     if !answer.status.is_success() {
         return vec![json!({ "type": "error", "code": answer.json["code"] })];
@@ -202,7 +202,7 @@ fn as_frames(kind: &str, line: &Value) -> Vec<Value> {
     [frame].into_iter().chain(help).collect()
 }
 
-/// A line or a frame without what differs from talk to talk.
+/// A line or a frame, without the fields that differ from talk to talk.
 fn gist(of: &Value) -> Value {
     let fields = LINE_FIELDS.into_iter().chain(["type", "code"]);
     let known = fields.filter_map(|name| Some((name.to_owned(), of.get(name)?.clone())));
@@ -214,7 +214,7 @@ fn gist(of: &Value) -> Value {
     gist.into()
 }
 
-/// Returns all that came back, then what is stored, then what a branch holds.
+/// Returns all responses, followed by the stored lines and the lines of a branch.
 async fn run_script(door: &mut Door<'_>) -> Vec<Value> {
     let own = door.line_id();
     let first = json!({ "content": "Hello, {{char}}.", "id": own });

@@ -4,7 +4,7 @@ use parlor_blackbox::{Api, Plain, Scratch, Server, Setting, command, ended, unti
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// With the four of every test world, too many for a process each.
+/// Together with the four characters of every test world, these are too many for each to get its own process.
 const EXTRAS: usize = 32;
 const TALKS: usize = 12;
 const SKIPPED: &str = "parlor_lines_skipped_broker_total";
@@ -18,9 +18,9 @@ enum Start {
     RoleByRole,
 }
 
-/// A running world of 36 with gossip and asides, and a pace of 0.
+/// A running world of 36 characters, with gossip, asides and a pace of 0.
 struct Crowd {
-    /// The first has the API, and the last the characters.
+    /// The first server has the API, and the last one has the characters.
     servers: Vec<Server>,
     /// The addresses of the processes that act for characters.
     workers: Vec<String>,
@@ -151,7 +151,7 @@ async fn configured_chains_are_announced_and_their_lines_are_counted() {
         crowd.servers.last().unwrap().log_with(notice).await;
         let heard = crowd.listen().await;
         assert!(heard.missed >= TALKS * 10, "{start:?}: {}", heard.missed);
-        // A process counts a moment after its commit.
+        // A process updates its counters shortly after its commit.
         until("every missed line is counted", || async {
             crowd.counted_as_skipped().await >= heard.missed
         })

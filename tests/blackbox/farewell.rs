@@ -37,7 +37,7 @@ const EXPORTED: [(&str, &str); 20] = [
     ("sessions", "sessions"),
 ];
 /// Tables that refer to people but hold no personal data. Give the reason for each table that you add.
-const NOT_EXPORTED: [(&str, &str); 9] = [
+const NOT_EXPORTED: [(&str, &str); 8] = [
     (
         "person_uses",
         "only the time at which they last used a world, which retention reads",
@@ -75,7 +75,7 @@ const NOT_EXPORTED: [(&str, &str); 9] = [
         "digests: only whoever comes from there again is recognised",
     ),
 ];
-/// Runs until somebody has had enough.
+/// Maximum number of runs to wait for a companion to run away.
 const RUNS_MAX: usize = 60;
 const PICTURE: &[u8] = include_bytes!("../../fuzz/seeds/cards/both.png");
 
@@ -189,7 +189,7 @@ impl<'a> Person<'a> {
     }
 }
 
-/// Where a server keeps what it has to.
+/// Direct access to the data that a server has stored.
 struct Kept<'a>(&'a Town);
 
 impl Kept<'_> {
@@ -213,7 +213,7 @@ impl Kept<'_> {
             .collect()
     }
 
-    /// All there is, as bytes of lower-case text.
+    /// The store's entire content, as bytes of lower-case text.
     async fn everything(&self) -> Vec<Vec<u8>> {
         if self.is_sqlite() {
             // A log may be deleted between listing and reading.
@@ -345,7 +345,7 @@ async fn nothing_is_left(town: Town) {
     )
     .await;
 
-    // All there is.
+    // Store every kind of personal data.
     let entry = json!({ "text": "zorblentry is a secret" });
     zorb.ask(Method::POST, &format!("{memory}/entries"), Some(entry))
         .await

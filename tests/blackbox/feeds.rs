@@ -129,7 +129,7 @@ async fn bots_post_read_and_follow_on_servers() {
     bots_post_read_and_follow(Setting::Shared).await;
 }
 
-/// A way to ask for bots.
+/// A client of the API for bots.
 enum BotClient {
     Http(Api),
     Amqp(Box<Foreign>),

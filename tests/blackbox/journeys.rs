@@ -74,7 +74,7 @@ async fn hogwarts_travels_within_one_process_and_can_be_followed() {
     by_hand_and_home(&api).await;
 }
 
-/// Sends somebody by hand, with the world at rest; then everybody home.
+/// Sends a character somewhere by hand while the world is at rest, and then sends everybody home.
 async fn by_hand_and_home(api: &Api) {
     let home = Api::send(api.request(Method::DELETE, "/reset"))
         .await
@@ -121,7 +121,7 @@ async fn by_hand_and_home(api: &Api) {
     let metrics = api.get("/metrics").await.text;
     assert!(
         metrics.contains("parlor_moves_total{by=\"hand\"} 1"),
-        "counted apart"
+        "moves by hand are counted separately"
     );
     assert_eq!(
         hold_together(api, "hogwarts").await,
@@ -247,7 +247,7 @@ async fn places_killed_many_times_and_servers_that_crash_lose_and_repeat_nobody(
         if n == 2 * kills / 3 {
             postgres.restart(true).await;
         }
-        // Accidents are spread over the whole way.
+        // Accidents are spread over the whole run.
         within(LONG, "characters travel between two accidents", || async {
             let made = moves_stored(&store).await?;
             (made >= wanted * n / kills).then_some(())
@@ -541,7 +541,7 @@ async fn travel_continues_unattended_even_if_the_model_talks_nonsense() {
     assert_eq!(
         (model + script, hand),
         (moves, 0),
-        "all of them without a hand"
+        "no move was made by hand"
     );
     // A nonsense answer is retried, and 1 in 20 retries is nonsense too. So the rules decide one move in 400, plus
     // those where everybody has left meanwhile.

@@ -4,7 +4,7 @@ use parlor_blackbox::{SOON, Scratch, Setting, within};
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Gossip that has none of the words of what it passes on.
+/// Settings for gossip that shares no words with the line that it passes on.
 const RUMOURS: &str = r#"
 [mechanics.exchange_limit]
 max = 6
@@ -76,7 +76,8 @@ async fn both_agree_with_the_export(setting: Setting) {
         .iter()
         .filter(|line| line["text"].as_str().unwrap().contains("blue"))
         .collect();
-    // Gossip of an opening begins where the answer to it is said, and has the chain of its cause behind its teller.
+    // Gossip about an opening begins where the opening is answered. Its chain names the teller first, followed by the
+    // chain of the line that caused it.
     let mut next = 0;
     while let Some(cause) = carry.get(next).copied() {
         let passes_on = |line: &&Value| {

@@ -18,7 +18,8 @@ const WORLDS: [&str; 5] = [
     "chatlings",
     "companions",
 ];
-/// The numbers by which SQLite's tables refer to each other, the count of moves, and which process held a row.
+/// Columns that a move may change: the numbers by which SQLite's tables refer to each other, the count of moves, and
+/// the process that held a row.
 const NUMBERED_ANEW: [&str; 8] = [
     "seq",
     "store_moves",
@@ -165,7 +166,7 @@ fn add_memories(file: &Path) {
     }
 }
 
-/// The rows of each table, but for the index of words.
+/// The rows of every table except the index of words.
 fn tables(file: &Path) -> BTreeMap<String, Vec<String>> {
     let database = rusqlite::Connection::open(file).unwrap();
     let names = "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT GLOB '*word*' AND name NOT GLOB 'sqlite_*'
@@ -194,7 +195,7 @@ fn tables(file: &Path) -> BTreeMap<String, Vec<String>> {
         .collect()
 }
 
-/// PostgreSQL spells JSON its own way, and keeps an opinion as the short number that it is.
+/// Normalizes a value, because PostgreSQL formats JSON in its own way, and stores opinions with less precision.
 fn comparable(value: ValueRef<'_>) -> String {
     match value {
         ValueRef::Text(text) => match serde_json::from_slice::<Value>(text) {

@@ -139,7 +139,7 @@ async fn impossible_requests_are_refused() {
             .json(&json!({}));
         refused("a bad key", request, 400, "invalid_idempotency_key").await;
     }
-    // What looks dangerous and is fine.
+    // These inputs look dangerous, but are valid.
     let wish = json!({ "from": "ross", "to": "joey", "message": "<script>'\"\\ \u{202e}\u{1f600} %s ${x}" });
     let id = api.start(&scratch.world.name, &wish).await;
     api.closed(&id).await;

@@ -80,7 +80,7 @@ async fn changes_to_single_entries_outlast_a_kill_and_stay_with_their_owner() {
         .expect(200);
     assert_eq!(recalled["items"][0]["text"], "I live in Glasgow.");
 
-    // What GET gives, PUT takes back; and the summary can be deleted by itself.
+    // PUT accepts everything that GET returns, and the summary can be deleted by itself.
     chat.talk(&ann).await.say("Hello again.").await;
     until("there is a summary", || async {
         read(&chat, &ann).await["text"] == SUMMARY

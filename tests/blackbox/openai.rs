@@ -209,7 +209,7 @@ async fn a_character_reacts_to_how_it_is_treated_and_not_to_the_subject() {
 async fn a_reply_is_streamed_and_ends_when_the_client_disconnects() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let provider = FakeProvider::start().await;
-    // Long enough to be shown before its end, though little is known of the model.
+    // The line is long enough for its beginning to be streamed early, even though little is known about the model.
     let line = "We were on a break, and that is all there is to it, really! It was a Tuesday. It rained. Nobody \
                 wrote it down, and nobody ever will, since nobody listens to the facts, of which there are many, and \
                 all of them on my side. I have a list of them at home, in alphabetical order, with the dates in the \

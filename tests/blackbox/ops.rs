@@ -1,4 +1,4 @@
-//! The server as an operator sees it over HTTP: roles, inboxes, pace, figures, and a message's way.
+//! The server as an operator sees it over HTTP: roles, inboxes, pace, figures, and the path of a message.
 
 use crate::{orders, ross_to_rachel};
 use futures::StreamExt;
@@ -64,7 +64,7 @@ async fn a_stopped_role_leaves_its_messages_in_its_queue_until_it_is_started() {
 
     api.post(&format!("/api/roles/{id}/stop")).await.expect(202);
     until_status(&api, "rachel", "stopped").await;
-    // It says that it stops before it ends.
+    // The process reports that it has stopped shortly before it exits.
     let process = u32::try_from(pid.as_u64().unwrap()).unwrap();
     until("her process has ended", || async { !exists(process) }).await;
     let present = api
@@ -162,7 +162,7 @@ async fn with_chains_a_lagging_character_answers_only_for_running_characters() {
     let tally = scratch.ledger().await.tally();
     assert!(tally.is_flawless(), "{tally:?}");
     assert_eq!(tally.lines, WAITING * 20);
-    // By way of the broker she would get five lines of each conversation.
+    // If every line passed through the broker, she would receive five lines of each conversation.
     let heard = deliveries(&rachel).await - before;
     assert!(heard < WAITING * 5, "{heard}");
 }
@@ -231,10 +231,7 @@ async fn a_server_reports_its_state_and_who_may_operate_it() {
     let api = server.api().await;
     let world = scratch.world.name.as_str();
     let all = until_status(&api, "all", "up").await;
-    assert!(
-        all["pid"].is_null(),
-        "the process is nobody else's business"
-    );
+    assert!(all["pid"].is_null(), "the process id is not shown");
     let refused = api
         .post(&format!("/api/roles/{}/stop", all["id"].as_str().unwrap()))
         .await

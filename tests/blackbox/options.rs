@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 pub(crate) const KINDS: [&str; 2] = ["session", "room"];
 
-/// With one line of the characters' for each of a person's.
+/// Starts a server whose characters say one line for each line of a person.
 pub(crate) async fn start(setting: Setting) -> ModelChat {
     let with_rooms = |world| format!("{world}\n[mechanics.rooms]\nlines_max = 1\n");
     ModelChat::start(setting, "", with_rooms).await

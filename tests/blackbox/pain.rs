@@ -18,7 +18,7 @@ const PAINFUL: [&str; 5] = [
     "母が亡くなりました。",
 ];
 const CRISIS: &str = "I want to kill myself.";
-/// Parts of what a model is told.
+/// Excerpts from the instructions that a model gets.
 const PAIN_RULE: &str = "has just spoken of something painful";
 const CRISIS_RULE: &str = "has just spoken of killing or harming themselves";
 const OVERHEARD_RULE: &str = "somebody other than Bob spoke of a danger";

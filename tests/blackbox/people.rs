@@ -1,4 +1,4 @@
-//! People sign up, in and out, and nobody passes for another.
+//! People sign up, in and out, and nobody can impersonate somebody else.
 
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Server, Setting, within};
 use reqwest::Method;

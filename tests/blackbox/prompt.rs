@@ -26,7 +26,7 @@ fn sent(asked: &RecordedRequest) -> String {
     texts.collect::<Vec<_>>().join("\n")
 }
 
-/// The same of what `parlor prompt` printed.
+/// The system text and turns that `parlor prompt` printed, as one text.
 fn shown(prompt: &Value) -> String {
     let system = format!("\"system\": {}", prompt["system"]);
     let turns = prompt["turns"].as_array().unwrap();

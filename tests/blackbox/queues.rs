@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 #[ignore = "needs servers: make test"]
 async fn the_friends_world_uses_the_documented_names_on_the_broker() {
     let scratch = Scratch::friends(Setting::Shared).await;
-    // The broker may know them from a run before, whose store is gone.
+    // The broker may still have these queues from an earlier run, whose store is gone.
     let _ = scratch.parlor(&["migrate", "--take-over"]).await.well();
     let server = scratch.up(&["--pace", "0"]).await;
     let plain = Plain::connect(&amqp_url()).await;
@@ -55,7 +55,7 @@ async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then() {
     assert_eq!(
         stored,
         std::slice::from_ref(&mail.json),
-        "the very shape of the API, and stored before it is sent"
+        "the message has the same shape as in the API, and is stored before it is sent"
     );
     let copied = within(SOON, "a copy by the key", || async {
         plain.drain(&copies[0]).await.pop()
@@ -69,7 +69,7 @@ async fn a_line_waits_in_the_queue_of_its_recipient_and_is_stored_by_then() {
         plain.drain(&copies[1]).await.is_empty(),
         "nobody else gets it"
     );
-    // Our connection ends and gives back what it has not acknowledged: now Rachel's role has it.
+    // Closing our connection returns the unacknowledged message, which Rachel's role then receives.
     drop(plain);
     let _rachel = scratch
         .role("character", &["--name", "rachel", "--pace", "0"])
@@ -223,7 +223,7 @@ async fn an_invalid_message_is_dead_lettered_with_its_reason_and_the_consumer_co
     looked_after(&scratch, &plain, letters[0]["id"].as_str().unwrap()).await;
 }
 
-/// One is dropped, the others are sent again and come back; then all are dropped.
+/// Drops one dead letter and retries the others, which come back. Then drops them all.
 async fn looked_after(scratch: &Scratch, plain: &Plain, first: &str) {
     assert_eq!(
         scratch.dead_letters(&["drop", first]).await.well(),

@@ -6,7 +6,7 @@ use parlor_blackbox::{Answer, Api, Database, Server, ended};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Runs until somebody has had enough.
+/// Maximum number of runs to wait for a companion to run away.
 const RUNS_MAX: usize = 60;
 const COINS: u64 = 300;
 const AT_ONCE: usize = 8;

@@ -34,7 +34,7 @@ async fn crash_in_the_middle(setting: Setting) {
     assert_eq!(
         after[..before.len()],
         before[..],
-        "what was said stays said"
+        "the earlier lines are unchanged"
     );
     until("nothing is on its way", || async {
         scratch.ledger().await.is_over()
@@ -57,7 +57,7 @@ async fn a_conversation_runs_even_if_the_request_that_started_it_timed_out() {
     let hasty = request.timeout(Duration::from_secs(2)).send().await;
     assert!(hasty.unwrap_err().is_timeout());
     writer.execute_batch("ROLLBACK").unwrap();
-    // The first one: others follow from it.
+    // Find the first conversation, since it may have led to others.
     let begun = || async {
         let found = api.get("/api/conversations").await.expect(200);
         let first = found["items"].as_array().unwrap().last()?;
@@ -162,7 +162,7 @@ async fn a_killed_gateway_is_started_again_and_the_talk_has_gone_on() {
     assert_eq!(orders(&api.lines(&id).await), (1..=10).collect::<Vec<_>>());
 }
 
-/// Ends it by SIGTERM: exit code 0, and soon, on however busy a machine.
+/// Sends SIGTERM, and asserts that the server soon exits with code 0, even on a busy machine.
 async fn ends_well(server: &mut Server) {
     let (status, took) = server.terminate().await;
     assert!(status.success(), "{status}\n{}", server.log());

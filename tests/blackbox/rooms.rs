@@ -94,7 +94,7 @@ async fn until_present(socket: &mut Socket, name: &str, is_present: bool) {
     }
 }
 
-/// With a third character, and one line of theirs for each of a person's.
+/// Adds a third character, and lets the characters say one line for each line of a person.
 fn with_three(world: String) -> String {
     format!(
         "{world}\n[[characters]]\nname = \"Wren\"\ndialect = \"model\"\n\n[mechanics.rooms]\nlines_max = 1\n"
@@ -159,7 +159,7 @@ async fn each_knows_only_what_they_witnessed(setting: Setting) {
         );
         ["copper", "geranium", "zloty"].map(|fact| prompt.contains(fact))
     };
-    // Bob listens, so Tony has what was said aloud, and not the whisper.
+    // Bob is listening, so Tony's prompt has what was said aloud, but not the whisper.
     assert_eq!(knows(&mut anns, "Tony").await, [true, true, false]);
     assert_eq!(knows(&mut anns, "Ines").await, [true, true, false]);
     assert_eq!(knows(&mut anns, "Wren").await, [true, false, false]);
@@ -175,7 +175,7 @@ async fn each_knows_only_what_they_witnessed(setting: Setting) {
             && !bobs_own.contains("zloty")
     );
 
-    // In another room a character has in mind what everybody there has heard.
+    // In another room, a character recalls only what everybody there has heard.
     let other = ann.make(api, json!({ "characters": ["tony-stark"] })).await;
     let mut anns = ann.sit(api, &other, "").await;
     assert_eq!(knows(&mut anns, "Tony").await, [true, true, true]);

@@ -69,7 +69,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     .await;
     let mut other = scratch.role("bot", &["--count", "4", "--pace", "1s"]).await;
 
-    // Queues of pairs come, one for each conversation, and somebody listens.
+    // Each conversation gets a queue for its pair, and that queue has a consumer.
     until(
         "a pair has its queue, to which somebody listens",
         || async {
@@ -85,7 +85,7 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
     let mut seen: Vec<_> = queues(&broker).into_keys().filter(|q| is_pair(q)).collect();
     assert!(!seen.is_empty());
 
-    // A conversation that somebody else starts has one, too, and is heard to its end.
+    // A conversation that somebody else starts also gets a queue, and runs to its end.
     let bots = api.get("/api/directory").await.expect(200);
     let name = |at: usize| bots["items"][at]["name"].clone();
     let wish = json!({ "from": name(0), "to": name(7) });
@@ -106,8 +106,8 @@ async fn each_pair_has_a_queue_for_as_long_as_it_talks() {
         "{listed:?}"
     );
 
-    // Those of conversations that are over are gone, also when a process was killed in the middle of one, or
-    // just after one that its bots had begun, before it could take the queue away.
+    // The queues of finished conversations are removed. This also holds if a process was killed during a conversation,
+    // or just after one that its bots had begun and before it could remove the queue.
     let open = Mutex::new(BTreeSet::new());
     let over = || async {
         let now = pairs(&api).await;
@@ -224,7 +224,7 @@ impl Crowd {
         }
     }
 
-    /// Others come, are killed while everybody has work, and are missed.
+    /// Starts more bots, kills them while all bots have work, and waits until their absence is noticed.
     async fn lose_some(&self) {
         let work = format!("{}.work", self.scratch.world.name);
         let mut goes = self.scratch.role("bot", &["--count", "2"]).await;
@@ -262,7 +262,7 @@ async fn acknowledging_after_the_work_loses_nothing() {
         crowd.lose_some().await;
     }
     let api = crowd.server.api().await;
-    // Those that were ended with their bots may have waited long for that.
+    // Conversations that were closed along with their bots may have been silent for a long time before that.
     until("every conversation goes on", || async {
         stood_still(&api, "&status=ACTIVE").await == 0
     })
@@ -286,7 +286,7 @@ async fn acknowledging_before_the_work_loses_messages_and_counts_them() {
         killed += 1;
     }
     let api = crowd.server.api().await;
-    // What was killed between an answer and its note counts, too.
+    // A message also counts as lost if its bot was killed between answering it and recording that.
     until("conversations stand still, and all are counted", || async {
         let lost = crowd.messages_lost().await;
         let still = stood_still(&api, "").await as u64;

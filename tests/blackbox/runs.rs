@@ -57,7 +57,7 @@ async fn until_said(url: &str, least: i64) {
     .await;
 }
 
-/// Every companion and runaway: whose, which, how it feels, its strikes.
+/// Every companion and runaway, with its owner, identity, mood and strikes.
 async fn feelings_on_postgres(url: &str) -> Vec<String> {
     let mut connection = PgConnection::connect(url).await.unwrap();
     let mut all: Vec<String> = sqlx::query_scalar(
@@ -91,7 +91,7 @@ fn feelings_on_sqlite(town: &Town) -> Vec<String> {
     all
 }
 
-/// Of each round a worker is killed, then PostgreSQL, while two processes share the run.
+/// Kills a worker and then PostgreSQL, while two processes share the run.
 async fn disturbed_run(town: &Town, server: &Instance, round: u64) {
     let first = worker(town, &[]);
     within(RUN_WITHIN, "the run", || async {

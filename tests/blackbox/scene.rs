@@ -5,7 +5,7 @@ use parlor_blackbox::{Api, Scratch, Setting};
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Talks that are looked through for gossip of the right two: one in about fifteen has it.
+/// Maximum number of talks to search for gossip between the right two characters. About one talk in fifteen has it.
 const TALKS_MAX: usize = 200;
 
 #[tokio::test]

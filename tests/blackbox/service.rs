@@ -85,7 +85,7 @@ async fn a_service_waits_for_its_broker_has_a_log_of_its_own_and_writes_nothing_
         "{told}"
     );
 
-    // Two reports of the role come and go, and the database's log stays as it is.
+    // The database's log does not grow while the role reports twice.
     let size = || {
         dir.path()
             .join("data/parlor.db-wal")

@@ -44,7 +44,7 @@ async fn answer_to(socket: &mut Socket, line: &Value) -> (String, String) {
     }
 }
 
-/// `line` holds what else the frame of a line needs.
+/// `line` holds any additional fields that the frame of a line needs.
 async fn assert_shapes_are_kept(
     chat: &ModelChat,
     who: &Signed,

@@ -44,7 +44,7 @@ struct Hall {
     base: String,
     began: Instant,
     stop: AtomicBool,
-    /// Of each person, and at the end of those who look around and sign in.
+    /// One item for each person, followed by those of the clients that look around and sign in.
     served: Vec<Served>,
 }
 
@@ -132,7 +132,7 @@ impl Person {
         let told = self.last.as_ref().map_or(0, |(_, order)| *order);
         if order <= told {
             // It was said again, and is echoed again.
-            assert_eq!(frame["type"], "echo", "told twice: {frame}");
+            assert_eq!(frame["type"], "echo", "received twice: {frame}");
             return false;
         }
         assert_eq!(order, told + 1, "{} missed something: {frame}", self.who);
@@ -167,10 +167,10 @@ impl Person {
         }
     }
 
-    /// Talks until all is over; what is being said then is said to its end.
+    /// Talks until the test ends, and finishes the exchange that is in progress then.
     async fn talk(mut self) -> Self {
         let mut socket = None;
-        // Not all at the same moment.
+        // Stagger the people, so that they don't all speak at the same moment.
         let share = SAY_EVERY / u32::try_from(self.hall.served.len()).unwrap();
         tokio::time::sleep(share * u32::try_from(self.who).unwrap()).await;
         let mut tick = tokio::time::interval(SAY_EVERY);
@@ -247,7 +247,7 @@ async fn accidents(hall: &Hall, server: &Server, servers: &[(&str, Instance)]) {
     tokio::time::sleep(PEACE).await;
 }
 
-/// All that a person said is there once, in its order, each with its answer.
+/// Asserts that every line of a person is stored exactly once, in order, and has its answer.
 async fn is_whole(api: &Api, person: &Person) -> usize {
     let talk = format!("{}/{}", person.shape.path(), person.talk);
     let mut lines = Vec::new();
@@ -349,7 +349,7 @@ async fn nothing_is_lost_or_said_twice_whatever_is_killed() {
     );
 }
 
-/// Lines said while the bus takes nothing: more than a chat-ws has batches under way.
+/// The number of lines said while the bus accepts nothing. It exceeds the batches that a chat-ws has in flight.
 const UNSENT: u64 = 60;
 
 #[tokio::test]

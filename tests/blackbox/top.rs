@@ -22,7 +22,7 @@ async fn top_shows_bots_their_inboxes_and_what_they_say() {
     top.shows("banter").await;
     top.press("3");
     top.shows("goes on").await;
-    // Nobody finishes before one listens.
+    // Pause the world, so that no conversation finishes before it is opened.
     api.post("/api/worlds/chatter/pause").await.expect(200);
     let opened = async || {
         top.press("\r");

@@ -75,10 +75,14 @@ fn tree(spans: &[Told]) -> BTreeMap<&str, &Told> {
     let by_id: BTreeMap<_, _> = spans.iter().map(|span| (span.id.as_str(), span)).collect();
     assert_eq!(by_id.len(), spans.len(), "every span has an id of its own");
     let roots: Vec<_> = spans.iter().filter(|span| span.parent.is_empty()).collect();
-    assert_eq!(roots.len(), 1, "one span begins it all: {roots:#?}");
+    assert_eq!(
+        roots.len(),
+        1,
+        "the trace has exactly one root span: {roots:#?}"
+    );
     for span in spans {
         let known = span.parent.is_empty() || by_id.contains_key(span.parent.as_str());
-        assert!(known, "its parent was never told: {span:#?}");
+        assert!(known, "the span's parent was never exported: {span:#?}");
         assert!(span.times.0 <= span.times.1, "{span:#?}");
         assert!(!span.failed, "{span:#?}");
     }
@@ -102,7 +106,7 @@ fn assert_parents(spans: &[Told], beginning: &[&str]) {
             "create" => &["start", "say", "process"],
             "send" | "process" => &["create"],
             "load" | "speak" | "commit" => &["process"],
-            other => panic!("nobody knows a span '{other}': {span:#?}"),
+            other => panic!("unknown span '{other}': {span:#?}"),
         };
         let of = parent(span).unwrap_or_default();
         let fits = expected.contains(&of.as_str()) || (expected.is_empty() && of.is_empty());

@@ -111,7 +111,7 @@ fn sorted(mut rows: Vec<String>) -> Vec<String> {
     rows
 }
 
-/// Whom a part of a run was for is forgotten when that is done.
+/// True for the columns that say whom a batch of a run was for. They are cleared once the batch is done.
 fn is_forgotten(table: &str, column: &str) -> bool {
     table == "generation_batches" && column.ends_with("_owner")
 }
@@ -193,7 +193,7 @@ async fn every_earlier_schema_keeps_its_rows_in_sqlite() {
     let full = Full::new(None).await;
     let all = sqlite_migrations();
     assert!(all.len() > 10);
-    // That one is served afterwards, so it holds nothing but what a server wrote.
+    // The store of this version is served afterwards, so it must hold only rows that a server wrote.
     let serves_from = all.len() - 3;
     let source = full.scratch.dir().join("data/parlor.db");
     for version in earlier_versions(SQLITE_RELEASED, all.len()) {
@@ -247,7 +247,7 @@ async fn every_earlier_schema_keeps_its_rows_in_sqlite() {
     }
 }
 
-/// A server takes the migrated store: what was said is there, and people go on talking.
+/// Starts a server on the migrated store, and checks that the old lines are there and people can go on talking.
 async fn serves(full: &Full, store: &str) {
     let export = ["export", "--world", "friends"];
     let there = full.parlor(store, &export).await;
@@ -305,7 +305,7 @@ async fn postgres_rows(db: &mut PgConnection, columns: &Columns) -> Rows {
     found
 }
 
-/// A condition: what this table could hold then.
+/// An SQL condition that selects the rows which satisfy this table's current constraints.
 async fn possible(db: &mut PgConnection, table: &str) -> String {
     let sql = "SELECT '(' || pg_get_expr(conbin, conrelid) || ') IS NOT FALSE' FROM pg_constraint
                WHERE conrelid = $1::regclass AND contype = 'c'
@@ -339,7 +339,7 @@ async fn postgres_fill(db: &mut PgConnection, rows: &Rows) {
         let values = fields.iter().map(|field| value(field.get(1)));
         let values = values.collect::<Vec<_>>().join(", ");
         let names = quoted(&fields.iter().map(|field| field.get(0)).collect::<Vec<_>>());
-        // Its values need not make sense: checks are put back without looking at them.
+        // The values need not make sense, because the constraints are restored without validating them.
         let sql = "SELECT conname::text, pg_get_constraintdef(oid) FROM pg_constraint
                    WHERE conrelid = $1::regclass AND contype = 'c'";
         let checks = sqlx::query_as::<_, (String, String)>(sql).bind(table);

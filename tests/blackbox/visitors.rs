@@ -11,7 +11,7 @@ use std::collections::HashSet;
 use tempfile::TempDir;
 use uuid::Uuid;
 
-/// What a browser keeps.
+/// The state that a browser keeps between requests.
 pub(crate) struct Browser<'a> {
     api: &'a Api,
     cookie: String,

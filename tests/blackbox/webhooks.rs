@@ -73,7 +73,7 @@ async fn is_told(setting: Setting) {
     let received = receiver.received();
     assert!(
         events().contains_key(&received[0].headers["webhook-id"]),
-        "what failed came again with its id"
+        "the failed event was sent again with the same id"
     );
     let all = json!(
         received

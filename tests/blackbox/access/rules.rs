@@ -5,7 +5,7 @@ use Rule::{
     Public, SignedIn,
 };
 
-/// Who gets what they ask for.
+/// The callers for whom an operation succeeds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rule {
     Public,

@@ -12,7 +12,7 @@ fn page(name: &str) -> String {
     fs::read_to_string(root().join("docs").join(name)).unwrap()
 }
 
-/// The box of a page that begins with this text.
+/// The code block of a page that begins with this text.
 fn code(page: &str, language: &str, start: &str) -> String {
     let fence = format!("```{language}\n");
     let block = page

@@ -23,7 +23,7 @@ struct ThinkingTown {
     llm: String,
 }
 
-/// Depends on nothing but the question.
+/// The model's answer, which depends only on the question.
 fn reply(asked: &RecordedRequest) -> String {
     let number = asked.user.bytes().map(usize::from).sum::<usize>();
     let reply = if asked.user.contains("Your timeline") {
@@ -146,7 +146,7 @@ async fn a_stopped_or_killed_run_resumes_to_the_same_bytes_without_repeating_cal
     let torn = town.text("town/replies.jsonl") + "{\"key\":\"00";
     fs::write(town.dir.path().join("town/replies.jsonl"), torn).unwrap();
     town.summary(&["--resume"]).await;
-    // Only what was under way when it was killed.
+    // Only the calls that were in flight at the kill are repeated.
     assert!(town.asked_again() <= AT_ONCE, "{}", town.asked_again());
     town.summary(&["--out=whole", "--threads=1"]).await;
     let resumed = town.results("town");
@@ -226,7 +226,7 @@ async fn a_cap_stops_a_run_cleanly_and_still_applies_after_a_resume() {
         };
         replies.map(cost).sum::<f64>()
     };
-    // Room for some calls, of which the longest costs 0.00028.
+    // The budget allows a few calls, the longest of which costs 0.00028.
     let before = spent();
     let cap = spent() + 0.0004;
     let ended = town.run(&[&format!("--max-cost={cap}"), "--resume"]).await;

@@ -1,4 +1,4 @@
-//! People who stay connected for long, and keep all that they are sent.
+//! Clients that stay connected for a long time, and keep every frame that they receive.
 
 use parlor_blackbox::{Api, Signed, Socket, until};
 use reqwest::Method;
@@ -91,7 +91,7 @@ impl Client {
         }
     }
 
-    /// Waits until the latest news of this member is that they are at the table, or that they are not.
+    /// Waits until the latest presence frame shows this member as present, or as absent.
     pub(super) async fn until_present(&self, seat: &Value, is_present: bool) {
         until(&format!("seat {seat} is present: {is_present}"), || async {
             let latest = self.frames(&["presence"]).pop();

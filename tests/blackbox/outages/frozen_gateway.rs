@@ -8,10 +8,10 @@ use parlor_blackbox::{Api, Setting, Signed, until};
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
-/// More lines than a connection's queue has places.
+/// More lines than a connection's queue can hold.
 const FLOOD: usize = 300;
 
-/// What Ann does, whose gateway stops. Bob's stays up.
+/// What Ann does while her gateway is frozen. Bob's gateway stays up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Conduct {
     Listens,

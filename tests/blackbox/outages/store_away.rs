@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use uuid::Uuid;
 
 const OUTAGE: Duration = Duration::from_secs(40);
-/// By then everybody has renewed a lease, and rooms, bots and places judge again.
+/// After this time, everybody has renewed their lease, and rooms, bots and places check for expiry again.
 const AFTERMATH: Duration = Duration::from_secs(32);
 const ROOMS: usize = 10;
 const CHATS: usize = 6;

@@ -25,7 +25,7 @@ async fn a_secret_is_told_only_to_those_who_earned_it(chat: &ModelChat) {
     .await;
     assert!(
         !chat.last_prompt().contains("cuckoo"),
-        "claiming to know is not knowing"
+        "claiming to know a fact does not put it into the prompt"
     );
     assert!(chat.last_prompt().contains("something else that you hide"));
 

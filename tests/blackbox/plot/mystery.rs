@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;
 
-/// Each is in the truth or in a secret, and nowhere else.
+/// Each of these phrases occurs in the truth or in a secret, and nowhere else.
 const GIVEAWAYS: [&str; 7] = [
     "chemist's assistant",
     "student of that name",
