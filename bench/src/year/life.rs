@@ -261,6 +261,7 @@ impl FiveWorlds {
             },
             text: character.about.clone(),
             fallback: false,
+            is_cut_off: false,
             at: now,
             care: None,
             plot: Default::default(),

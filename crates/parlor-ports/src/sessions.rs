@@ -32,6 +32,8 @@ pub struct NewLine {
     pub text: String,
     /// True if a dialect other than the character's own spoke the line.
     pub fallback: bool,
+    /// True if it was cut off at the length limit.
+    pub is_cut_off: bool,
     pub at: DateTime<Utc>,
     pub care: Option<LineCare>,
     pub plot: LinePlot,
@@ -166,7 +168,9 @@ pub trait SessionAppends: Send + Sync {
 impl NewLine {
     /// What is stored beside the text; `None` for most lines.
     pub fn changes(&self) -> Option<LineChanges> {
-        (!self.plot.is_empty()).then(|| LineChanges::of_plot(self.plot.clone()))
+        let mut changes = LineChanges::of_plot(self.plot.clone());
+        changes.set_cut_off(self.is_cut_off);
+        (!changes.is_empty()).then_some(changes)
     }
 
     /// The session line that this becomes at `order`.

@@ -45,6 +45,10 @@ macro_rules! line_shape {
             /// Which of them `content` is, from 0.
             #[serde(skip_serializing_if = "Option::is_none")]
             chosen: Option<usize>,
+            /// True if `content` was cut off at the length limit. It can be continued.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            #[schema(required = false)]
+            truncated: bool,
             /// True if nobody said it: it is something that happened in the talk.
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
@@ -73,6 +77,7 @@ macro_rules! line_shape {
                     deleted: changes.deleted.then_some(true),
                     versions: has_versions.then(|| changes.versions.clone()),
                     chosen: has_versions.then_some(changes.chosen),
+                    truncated: changes.is_cut_off(),
                     narration: changes.plot.is_narration(),
                     actions: ActionShape::standing(&changes.plot),
                     withdrawn: ActionShape::withdrawn(&changes.plot),

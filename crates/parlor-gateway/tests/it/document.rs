@@ -521,6 +521,7 @@ pub(crate) fn begin_chat(house: &House) {
         role: SpeakerRole::User,
         text: "Hi.".to_owned(),
         fallback: false,
+        is_cut_off: false,
         at: noon(),
         title: None,
         care: None,

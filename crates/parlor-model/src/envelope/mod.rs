@@ -426,6 +426,7 @@ mod tests {
             message_id: crate::id::MessageId(Uuid::from_u128(4)),
             order: 7,
             fallback: false,
+            is_cut_off: false,
             task: None,
             care: None,
         };

@@ -23,6 +23,9 @@ pub struct LineChanges {
     /// True if the person has said that the alarm to which this line belongs was false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub false_alarm: bool,
+    /// The indexes of the versions that were cut off at the length limit. A line without versions counts as version 0.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub cut_off: Vec<usize>,
     /// The plot marks of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
@@ -35,6 +38,17 @@ impl LineChanges {
             plot,
             ..Self::default()
         }
+    }
+
+    /// True if the current text was cut off at the length limit.
+    pub fn is_cut_off(&self) -> bool {
+        self.cut_off.contains(&self.chosen)
+    }
+
+    /// Records whether the current text was cut off at the length limit.
+    pub fn set_cut_off(&mut self, is_cut_off: bool) {
+        self.cut_off.retain(|version| *version != self.chosen);
+        self.cut_off.extend(is_cut_off.then_some(self.chosen));
     }
 
     /// Adds the plot marks of the latest text. Call it after the edit that added that text.
@@ -78,7 +92,11 @@ impl LineChanges {
     /// Unlike [`Self::is_none`], this is also false for an unchanged line that has a plot, and for a copy that came
     /// with versions.
     pub fn is_empty(&self) -> bool {
-        self.is_none() && self.versions.is_empty() && self.plot.is_empty() && !self.false_alarm
+        self.is_none()
+            && self.versions.is_empty()
+            && self.plot.is_empty()
+            && !self.false_alarm
+            && self.cut_off.is_empty()
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
@@ -104,7 +122,10 @@ impl LineChanges {
                 *fallback = was_fallback;
                 self.false_alarm = true;
             }
-            LineEdit::Replace(new) => text.clone_from(new),
+            LineEdit::Replace(new) => {
+                text.clone_from(new);
+                self.set_cut_off(false);
+            }
             LineEdit::Add(new) if was_fallback => text.clone_from(new),
             LineEdit::Add(new) => {
                 if self.versions.is_empty() {
@@ -113,10 +134,17 @@ impl LineChanges {
                 self.versions.push(new.clone());
                 let too_many = self.versions.len().saturating_sub(VERSIONS_MAX);
                 self.versions.drain(..too_many);
+                self.cut_off.retain(|version| *version >= too_many);
+                self.cut_off
+                    .iter_mut()
+                    .for_each(|version| *version -= too_many);
                 self.chosen = self.versions.len() - 1;
                 text.clone_from(new);
             }
-            LineEdit::Extend(more) => *text = joined(text, more),
+            LineEdit::Extend(more) => {
+                *text = joined(text, more);
+                self.set_cut_off(false);
+            }
             LineEdit::Choose(0) if self.versions.is_empty() => *fallback = was_fallback,
             LineEdit::Choose(version) => {
                 text.clone_from(self.versions.get(*version)?);
@@ -132,6 +160,7 @@ impl LineChanges {
             LineEdit::Delete => {
                 text.clear();
                 self.versions.clear();
+                self.cut_off.clear();
                 (self.deleted, self.chosen) = (true, 0);
             }
         }
@@ -233,6 +262,27 @@ mod tests {
         let changes = after(edited, &many).unwrap().changes;
         assert_eq!(changes.versions.len(), VERSIONS_MAX);
         assert_eq!(changes.versions[changes.chosen], "29");
+    }
+
+    #[test]
+    fn the_mark_of_a_cut_off_text_stays_with_its_version() {
+        let mut cut = after(line("One.", false), &[LineEdit::Add("Tw".into())]).unwrap();
+        cut.changes.set_cut_off(true);
+        let is_cut_after =
+            |edits: &[LineEdit]| after(cut.clone(), edits).unwrap().changes.is_cut_off();
+
+        assert!(!is_cut_after(&[LineEdit::Choose(0)]));
+        assert!(!is_cut_after(&[LineEdit::Extend("o.".into())]));
+        assert!(!is_cut_after(&[LineEdit::Replace("Two.".into())]));
+        assert!(!is_cut_after(&[LineEdit::Delete]));
+
+        // The oldest version is dropped, so the one that was cut off becomes the first.
+        let mut edits: Vec<_> = (1..VERSIONS_MAX)
+            .map(|n| LineEdit::Add(n.to_string()))
+            .collect();
+        assert!(!is_cut_after(&edits));
+        edits.push(LineEdit::Choose(0));
+        assert!(is_cut_after(&edits));
     }
 
     #[test]

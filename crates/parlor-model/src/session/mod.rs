@@ -115,6 +115,9 @@ pub struct SessionEvent {
     /// True if a dialect other than the character's own spoke the line.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub fallback: bool,
+    /// True if the answer was cut off at the length limit.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_cut_off: bool,
     /// The task, if it is something other than answering a line that was just said.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub task: Option<AnswerTask>,

@@ -28,6 +28,8 @@ pub struct ParlorLine {
     pub is_deleted: bool,
     /// True if a fallback wrote it, because the character's own dialect or model had failed.
     pub is_fallback: bool,
+    /// True if the text was cut off at the length limit.
+    pub is_truncated: bool,
     /// What the character does with it.
     pub actions: Vec<CharacterAction>,
     /// The ids of the actions of its earlier versions. If you have carried one out, undo it.
@@ -101,6 +103,7 @@ impl SeatView {
             is_whisper: line.whisper,
             is_deleted: line.changes.deleted,
             is_fallback: line.fallback,
+            is_truncated: line.changes.is_cut_off(),
             actions: actions.collect(),
             withdrawn_actions: withdrawn.iter().map(|action| action.id.0).collect(),
             help: help.map(|help| help.text),

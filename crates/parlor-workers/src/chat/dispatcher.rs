@@ -135,6 +135,7 @@ impl DispatcherRole {
             && let Some(mut line) = before.edited(&edit)
         {
             line.changes.add_plot(new.plot.clone());
+            line.changes.set_cut_off(new.is_cut_off);
             self.parts
                 .replace(new.session, &before, &edit, &line)
                 .await?;
@@ -346,6 +347,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 role: SpeakerRole::Ai,
                 text: answer.content.clone(),
                 fallback: answer.fallback,
+                is_cut_off: answer.is_cut_off,
                 care: answer.care.clone(),
                 plot: answer.plot.clone(),
                 at: event.time,

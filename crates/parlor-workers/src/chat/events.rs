@@ -42,6 +42,7 @@ impl AnswerRequest<'_> {
             message_id: line,
             order: 0,
             fallback: false,
+            is_cut_off: false,
             task,
             care: None,
             plot: LinePlot::default(),

@@ -325,6 +325,7 @@ impl Chat for ChatService {
             plot,
             text,
             fallback: false,
+            is_cut_off: false,
             at: self.parts.runner.clock().now(),
             event: None,
         };
@@ -361,6 +362,7 @@ impl Chat for ChatService {
             role: line.role,
             text: line.text,
             fallback: false,
+            is_cut_off: false,
             at: line.at,
             care: None,
             plot: line.changes.plot,

@@ -186,7 +186,8 @@ impl RoomHost {
                 rules.settle(room, turn.id, words, clock.now())
             });
             is_said = line.is_some();
-            let changes = LineChanges::of_plot(said.plot.clone());
+            let mut changes = LineChanges::of_plot(said.plot.clone());
+            changes.set_cut_off(said.trouble == Some(AnswerState::CutOff));
             Ok(line.map(|line| RoomLine {
                 drawn_from,
                 changes,
@@ -230,6 +231,8 @@ async fn settle_rewrite(
         let drawn_from = drawn_from.max(line.drawn_from);
         Ok(rewritten.map(|mut line| {
             line.changes.add_plot(said.plot.clone());
+            line.changes
+                .set_cut_off(said.trouble == Some(AnswerState::CutOff));
             RoomLine { drawn_from, ..line }
         }))
     });

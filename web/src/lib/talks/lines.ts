@@ -20,6 +20,8 @@ export interface TalkLine {
   at: string;
   /** A script spoke in place of a language model. */
   isFallback: boolean;
+  /** The text was cut off at the length limit. */
+  isTruncated: boolean;
   /** The line was deleted; only its place remains. */
   isDeleted: boolean;
   /** How many versions it has if it was regenerated, and which one is shown, from 0. */
@@ -38,6 +40,7 @@ export interface WireLine {
   content: string;
   timestamp: string;
   fallback?: boolean;
+  truncated?: boolean;
   narration?: boolean;
   deleted?: boolean | null;
   versions?: readonly string[] | null;
@@ -60,6 +63,7 @@ export function lineOf(wire: WireLine): TalkLine {
     text: wire.content,
     at: wire.timestamp,
     isFallback: wire.fallback === true,
+    isTruncated: wire.truncated === true,
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,

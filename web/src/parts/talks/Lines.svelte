@@ -40,7 +40,13 @@
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
   /** Only the latest alarm can be dismissed. */
   const latestAlarm = $derived(talk.lines.findLast(({ help }) => help !== null)?.id);
-  const remedy = $derived(talk.troubleState === 'cut_off' ? 'continue' : 'regenerate');
+  /** The server reports a problem only once, but a line keeps the mark that it was cut off. */
+  const trouble = $derived(
+    talk.trouble !== null ? { words: talk.trouble, state: talk.troubleState ?? '' }
+    : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit.', state: 'cut_off' }
+    : null,
+  );
+  const remedy = $derived(trouble?.state === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
   const today = $derived(new Date(clock.now).setHours(0, 0, 0, 0) + DAY_MS / 2);
@@ -92,6 +98,7 @@
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
     {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
+    {#if line.isTruncated && anew === null}<span>· Cut off at the length limit</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
     </button>
@@ -128,13 +135,13 @@
     {#each talk.unsent as { id, content, whisper } (id)}
       <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
     {/each}
-    {#if talk.trouble}
-      <li class="trouble" class:calm={talk.troubleState === 'slow' || talk.troubleState === 'cut_off'}>
-        <p role="status">{talk.trouble}</p>
+    {#if trouble}
+      <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
+        <p role="status">{trouble.words}</p>
         {#if last && !talk.isBusy && talk.allows(remedy, last)}
           <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
         {/if}
-        {#if FOR_THE_OPERATOR.has(talk.troubleState ?? '')}<ConnectButton hasModel />{/if}
+        {#if FOR_THE_OPERATOR.has(trouble.state)}<ConnectButton hasModel />{/if}
       </li>
     {/if}
   {/snippet}

@@ -320,6 +320,7 @@ fn answer_event(said: &SessionEvent, history: SessionHistory, answer: Utterance)
         message_id: history.answer,
         task: said.task.clone().filter(|task| task.rewrites().is_some()),
         fallback: answer.fallback,
+        is_cut_off: answer.trouble == Some(AnswerState::CutOff),
         care: CareVerdict::mark_of_answer(answer.verdict.as_ref(), history.care),
         plot: answer.plot,
         ..SessionEvent::clone(said)
