@@ -40,6 +40,8 @@ pub struct ModelStatus {
     pub key_variables: BTreeMap<String, String>,
     /// The worlds in which no character has a dialect that asks a model.
     pub scripted_worlds: Vec<Slug>,
+    /// Says that strangers can use the model although sign-up is restricted, and how to stop that.
+    pub warning: Option<String>,
 }
 
 /// Why no model can be connected to this server while it runs.

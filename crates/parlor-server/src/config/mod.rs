@@ -182,6 +182,8 @@ pub struct Settings {
     pub ops: OpsSetting,
     /// Who may create an account: `open`, `invitation` or `closed`.
     pub sign_up: SignUp,
+    /// Treats every world as if it had `access = "session"`, so that nobody uses a model without an account or a key.
+    pub require_sign_in: bool,
     /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
     pub guests: Option<bool>,
     /// What a quiet world does while somebody watches: `scripted`, `model` or `replay`; overrides the worlds' own.
@@ -554,6 +556,7 @@ impl Settings {
             trusted_proxies: Vec::new(),
             ops: OpsSetting::Loopback,
             sign_up: SignUp::Open,
+            require_sign_in: false,
             guests: None,
             when_watched: None,
             issuer: None,
@@ -673,7 +676,7 @@ impl Layer {
             | "llm_frequency_penalty"
             | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
             _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
-            "web" | "guests" | "spare_disk" | "rooms_by_mind" => {
+            "web" | "guests" | "require_sign_in" | "spare_disk" | "rooms_by_mind" => {
                 value.parse::<bool>().ok().map(Value::from)
             }
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"

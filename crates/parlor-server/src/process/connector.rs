@@ -6,7 +6,7 @@ use crate::config::{Config, LocalAddresses};
 use crate::process::catalogue::CatalogueFollower;
 use crate::process::model_slot::{ConfiguredModels, ModelSlot};
 use crate::process::models;
-use crate::process::{own_life, wiring};
+use crate::process::{own_life, strangers, wiring};
 use async_trait::async_trait;
 use futures::future::join_all;
 use parlor_dialect::llm::dialect::try_out;
@@ -167,6 +167,7 @@ impl LiveConnector {
 
         save(&next.config)?;
         let model = next.config.settings.llm.clone();
+        strangers::warn(&worlds, &next.config);
         self.slot.replace(next);
 
         follower.runner.let_decide(deciders);
@@ -240,6 +241,7 @@ impl ModelConnector for LiveConnector {
             keeps_key: connected.is_some_and(|connected| connected.key.is_some()),
             obstacle: self.follower().err(),
             key_variables: key_variables.collect(),
+            warning: strangers::warning(&worlds, &current.config),
             scripted_worlds: scripted.map(|world| world.name.clone()).collect(),
         }
     }

@@ -26,5 +26,6 @@ pub mod resolve;
 pub mod schedule;
 pub mod server;
 pub mod steps;
+pub mod strangers;
 pub mod wiring;
 pub mod workers;

@@ -6,6 +6,7 @@ use crate::process::capabilities::fits;
 use crate::process::catalogue::{Casts, CatalogueFollower, Recast, declare};
 use crate::process::model_slot::ModelSlot;
 use crate::process::steps::StepParts;
+use crate::process::strangers;
 use crate::process::{models, ownership, recording, resolve};
 use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
@@ -16,6 +17,7 @@ use parlor_engine::Engine;
 use parlor_gateway::auth::SignUp;
 use parlor_gateway::auth::issuer_addresses::describe_change;
 use parlor_model::private;
+use parlor_model::world::Access;
 use parlor_model::world::Pace;
 use parlor_model::{Clock, Place, Slug, SystemClock, World};
 use parlor_ports::bus::Bus;
@@ -363,6 +365,7 @@ pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result
         fits(file, parts.bus.capabilities())?;
     }
     models::check_prices(&files, &parts.models.current().config)?;
+    strangers::warn(&files, &parts.models.current().config);
 
     ownership::claim(&*parts.bus, &*parts.store, &files).await?;
     record_retention(&parts.retention, &*parts.store, &files, &*parts.clock).await;
@@ -400,6 +403,9 @@ fn prepare(
         .guests
         .unwrap_or(world.visiting.guests && may_invite);
     world.visiting.guests = settings.sign_up == SignUp::Open && guests;
+    if settings.require_sign_in {
+        world.access = Access::Session;
+    }
     let limits = [world.memory.tokens_max, settings.memory_tokens_max];
     world.memory.tokens_max = limits.into_iter().flatten().min();
     world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);

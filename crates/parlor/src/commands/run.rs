@@ -14,6 +14,7 @@ use parlor_server::process::lifecycle::Lifecycle;
 use parlor_server::process::one_role::RoleName;
 use parlor_server::process::one_role::{self, RoleOptions};
 use parlor_server::process::server::Server;
+use parlor_server::process::strangers;
 use parlor_server::process::wiring::{self, ProcessKind};
 use parlor_server::process::workers::Starts;
 use parlor_server::telemetry::traces;
@@ -58,11 +59,12 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
         "{name} ready on http://{}",
         listener.local_addr()?
     ))?;
-    // A supervisor prints this notice in its own banner.
-    if !args.until_stdin_closes
-        && let Some(notice) = parts.settings.chain_notice()
-    {
-        say(&notice)?;
+    // A supervisor prints these notices in its own banner.
+    if !args.until_stdin_closes {
+        let warning = strangers::warning(&parts.worlds, config);
+        for notice in parts.settings.chain_notice().into_iter().chain(warning) {
+            say(&notice)?;
+        }
     }
 
     if args.until_stdin_closes {

@@ -56,6 +56,7 @@
           </p>
         {/if}
       </div>
+      {#if status.warning}<p class="failure" role="alert">{sentence(status.warning)}</p>{/if}
       {#if lives.length > 0 && !isChoosing}
         <section aria-labelledby="own-life">
           <h3 id="own-life">Also use the model when characters talk to each other</h3>

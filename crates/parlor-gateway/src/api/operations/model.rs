@@ -30,6 +30,9 @@ pub(crate) struct ModelState {
     key_variables: BTreeMap<String, String>,
     /// The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`.
     scripted_worlds: Vec<String>,
+    /// Present if strangers can use the model although sign-up is restricted. It names the remedy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
 }
 
 /// A model in use.
@@ -259,6 +262,7 @@ fn state(app: &AppState) -> Json<ModelState> {
             detail: obstacle.to_string(),
         }),
         key_variables: status.key_variables,
+        warning: status.warning,
     })
 }
 

@@ -12,6 +12,7 @@ use parlor_model::world::Access;
 use parlor_ports::accounts::AccountStore;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
+use parlor_server::process::strangers;
 use reqwest::{Client, StatusCode, Upgraded, header};
 use serde_json::Value;
 use std::sync::Arc;
@@ -42,7 +43,10 @@ pub(super) async fn findings(
         Err(error) => return vec![Finding::bad("auth", error, "see the message")],
     };
 
-    if worlds.iter().any(|world| world.access == Access::Session) {
+    let risk = strangers::risk(worlds, config);
+    findings.extend(risk.map(|risk| Finding::bad("strangers", risk, strangers::REMEDY)));
+    if config.settings.require_sign_in || worlds.iter().any(|world| world.access == Access::Session)
+    {
         findings.push(auth(config, &client, url).await);
     }
     if let (Some(token), Some((store, _))) = (token, store) {

@@ -18,6 +18,7 @@ use parlor_server::process::models;
 use parlor_server::process::opening::WorldOpener;
 use parlor_server::process::own_life;
 use parlor_server::process::server::Server;
+use parlor_server::process::strangers;
 use parlor_server::process::wiring::{self, ProcessKind, ServerParts};
 use parlor_server::process::workers::Starts;
 use parlor_server::telemetry::traces;
@@ -125,6 +126,9 @@ fn banner(
         .filter_map(|world| own_life::in_words(parts, world, starts))
     {
         say(&format!("  spends     {spending}"))?;
+    }
+    if let Some(warning) = strangers::warning(&worlds, &parts.models.current().config) {
+        say(&format!("  warning    {warning}"))?;
     }
 
     let Some(world) = parts.worlds.first() else {

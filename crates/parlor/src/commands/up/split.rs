@@ -17,6 +17,7 @@ use parlor_server::flags::SettingsArgs;
 use parlor_server::ids::random_id;
 use parlor_server::process::lifecycle::Lifecycle;
 use parlor_server::process::presence::{self, RoleScope};
+use parlor_server::process::strangers;
 use parlor_server::process::wiring::{self, ProcessKind};
 use parlor_server::process::workers::Starts;
 use parlor_workers::StepRunner;
@@ -119,6 +120,9 @@ pub(crate) async fn run(
     say(&format!("  runs on    bus {bus} · store {store}"))?;
     if let Some(kept) = super::describe_retention(&parts).await {
         say(&format!("  keeps      {kept}"))?;
+    }
+    if let Some(warning) = strangers::warning(&parts.worlds, &parts.models.current().config) {
+        say(&format!("  warning    {warning}"))?;
     }
     if let Some(notice) = settings.chain_notice() {
         say(&format!("  chains     {notice}"))?;

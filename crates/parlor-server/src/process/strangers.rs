@@ -1,0 +1,43 @@
+//! Warns when sign-up is restricted, but people without an account can still use the language model.
+
+use crate::config::Config;
+use crate::process::models;
+use parlor_gateway::auth::SignUp;
+use parlor_model::World;
+use parlor_model::world::Access;
+use std::sync::Arc;
+
+/// What the operator can do about it.
+pub const REMEDY: &str = "set require_sign_in = true, or run only worlds with access = \"session\"";
+
+/// Says in which of the `worlds` strangers can use a model although they can't sign up. `None` if there is no such world.
+pub fn risk(worlds: &[Arc<World>], config: &Config) -> Option<String> {
+    let settings = &config.settings;
+    if settings.sign_up == SignUp::Open || settings.require_sign_in {
+        return None;
+    }
+
+    let keys = config.keys().ok()?;
+    let open = worlds.iter().filter(|world| {
+        world.access == Access::Open && models::serves_own_life(world, settings, &keys)
+    });
+    let names: Vec<_> = open.map(|world| world.name.as_str()).collect();
+    (!names.is_empty()).then(|| {
+        format!(
+            "sign-up is restricted, but anybody who reaches this server can use its language model without signing in, in {}",
+            names.join(", ")
+        )
+    })
+}
+
+/// The risk, followed by its remedy.
+pub fn warning(worlds: &[Arc<World>], config: &Config) -> Option<String> {
+    risk(worlds, config).map(|risk| format!("{risk}: {REMEDY}"))
+}
+
+/// Logs the warning, if there is one.
+pub(super) fn warn(worlds: &[Arc<World>], config: &Config) {
+    if let Some(warning) = warning(worlds, config) {
+        tracing::warn!("{warning}");
+    }
+}
