@@ -4,6 +4,7 @@ use crate::usage::DailyLimits;
 use async_trait::async_trait;
 use parlor_model::world::DialectKind;
 use parlor_model::{Slug, World};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -42,6 +43,35 @@ pub struct ModelStatus {
     pub scripted_worlds: Vec<Slug>,
     /// Says that strangers can use the model although sign-up is restricted, and how to stop that.
     pub warning: Option<String>,
+    pub limits: ModelLimits,
+    /// The limits that the settings fix, each by its name in [`ModelLimits`], with the flag, variable or file that sets it.
+    pub fixed_limits: BTreeMap<&'static str, String>,
+    pub can_change_limits: bool,
+}
+
+/// The server's settings for the size and cost of answers. Each is named like its setting, without `llm_`. `None` selects
+/// the default.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ModelLimits {
+    pub context_tokens_max: Option<u32>,
+    pub reply_tokens_max: Option<u32>,
+    pub temperature: Option<f64>,
+    pub calls_per_day_max: Option<u64>,
+    pub tokens_per_day_max: Option<u64>,
+}
+
+/// The size and cost of a typical answer in a long talk, under the current limits.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct TypicalAnswer {
+    /// The limit for its prompt.
+    pub tokens_in_max: u32,
+    pub tokens_in: u32,
+    pub tokens_out: u32,
+    /// Its cost without caching; `None` if no price is known.
+    pub cost: Option<f64>,
+    /// True if the price is the provider's, in US dollars. Otherwise it comes from the setting `prices`.
+    pub is_price_published: bool,
 }
 
 /// Why no model can be connected to this server while it runs.
@@ -162,6 +192,17 @@ pub trait ModelConnector: Send + Sync {
     /// Tests a model and, if it answers, uses it to answer people from their next line on. The choice persists across
     /// restarts. The worlds' own life becomes scripted.
     async fn connect(&self, access: &ProviderAccess, model: &str) -> Result<(), ConnectError>;
+
+    /// Replaces the limits that the settings don't fix, from the next call on. They persist across restarts and changes of
+    /// the model.
+    async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError>;
+
+    /// Estimates an answer of this model, or else of the current one. It asks the provider for the context size and the
+    /// prices, which costs nothing.
+    async fn typical_answer(
+        &self,
+        model: Option<(&ProviderAccess, &str)>,
+    ) -> Result<TypicalAnswer, ConnectError>;
 
     /// Forgets the connected model and its key, if there is one. The settings alone decide again.
     async fn disconnect(&self) -> Result<(), ConnectError>;

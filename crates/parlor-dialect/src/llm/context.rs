@@ -151,7 +151,7 @@ fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
 }
 
 /// A server with only one model serves it under any name.
-fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
+pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     match list.get("data").unwrap_or(list).as_array()?.as_slice() {
         [only] => Some(only),
         all => all.iter().find(|entry| entry["id"] == name),

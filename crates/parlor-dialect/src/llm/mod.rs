@@ -54,6 +54,7 @@ pub mod tokens;
 pub(crate) mod tools;
 mod transport;
 mod trial;
+mod typical_answer;
 mod wire;
 
 pub use breaker::BreakerOptions;

@@ -9,8 +9,11 @@ use super::http::ClientBuildError;
 use super::model::Model;
 use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
-use parlor_model::{Sampling, Slug, World};
+use super::typical_answer;
+use parlor_model::{Sampling, Slug, TokenPrice, World};
 use parlor_ports::dialect::Embedder;
+use parlor_ports::model_connector::TypicalAnswer;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Wraps a model for one world, for example with a budget or a recorder.
@@ -154,6 +157,28 @@ impl Models {
     /// Returns a model for use outside any world, without the wrapper.
     pub fn bare(&self, spec: &ModelSpec) -> Result<Arc<dyn Model>, ClientBuildError> {
         self.clients.get(spec)
+    }
+
+    /// Estimates an answer of the default model. The operator's `prices` take precedence over the provider's.
+    pub async fn typical_answer(
+        &self,
+        prices: &BTreeMap<String, TokenPrice>,
+    ) -> Result<TypicalAnswer, ClientBuildError> {
+        let named = self.default.named().ok_or(ClientBuildError::NoModel)?;
+        let model = self.bare(&self.default)?;
+        let own_price = prices.get(model.name()).copied();
+        let published = match own_price {
+            Some(_) => None,
+            None => self.clients.published_price(named).await,
+        };
+
+        let price = own_price.or(published);
+        let answer =
+            typical_answer::estimate(&*model, self.context_tokens_max, self.sampling, price).await;
+        Ok(TypicalAnswer {
+            is_price_published: published.is_some(),
+            ..answer
+        })
     }
 
     /// Returns a model wrapped for this world.

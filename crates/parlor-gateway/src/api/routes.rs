@@ -12,7 +12,8 @@ use super::chat::{self, check_ins, entries, memories, sessions};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
 use super::operations::{
-    dead_letters, faults, inboxes, inspect, model, own_life, roles, stats, storage, usage,
+    dead_letters, faults, inboxes, inspect, model, model_limits, own_life, roles, stats, storage,
+    usage,
 };
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
@@ -149,6 +150,8 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(usage::usage_of_people))
         .routes(routes!(model::discover_models))
         .routes(routes!(model::list_provider_models))
+        .routes(routes!(model_limits::model_limits, model_limits::change_model_limits))
+        .routes(routes!(model_limits::estimate_answer))
         .routes(routes!(own_life::switch_own_life))
         .routes(routes!(inspect::message))
         .routes(routes!(inboxes::inboxes))

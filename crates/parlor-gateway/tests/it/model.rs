@@ -4,8 +4,8 @@ use crate::house::House;
 use async_trait::async_trait;
 use parlor_model::World;
 use parlor_ports::model_connector::{
-    ConnectError, LocalProvider, ModelConnector, ModelStatus, ModelTrial, OwnLife, OwnLifeMode,
-    ProviderAccess,
+    ConnectError, LocalProvider, ModelConnector, ModelLimits, ModelStatus, ModelTrial, OwnLife,
+    OwnLifeMode, ProviderAccess, TypicalAnswer,
 };
 use parlor_ports::usage::DailyLimits;
 use std::time::Duration;
@@ -59,6 +59,17 @@ impl ModelConnector for House {
 
     async fn connect(&self, _: &ProviderAccess, _: &str) -> Result<(), ConnectError> {
         Ok(())
+    }
+
+    async fn set_limits(&self, _: ModelLimits) -> Result<(), ConnectError> {
+        Ok(())
+    }
+
+    async fn typical_answer(
+        &self,
+        _: Option<(&ProviderAccess, &str)>,
+    ) -> Result<TypicalAnswer, ConnectError> {
+        Ok(TypicalAnswer::default())
     }
 
     async fn disconnect(&self) -> Result<(), ConnectError> {

@@ -1,5 +1,5 @@
 //! Loads the settings. From weakest to strongest, the sources are: the defaults, the model
-//! connected on the page, the settings file, `.env`, the environment, and flags. Each value records
+//! and the limits that were chosen on the page, the settings file, `.env`, the environment, and flags. Each value records
 //! where it came from. The variables of other programs (`RABBITMQ_URL`, `DATABASE_URL`, ..) are
 //! read too, but Parlor's own override them.
 
@@ -8,6 +8,7 @@ pub mod connected_model;
 mod dotenv;
 pub(crate) mod keys;
 mod known;
+mod page_limits;
 mod people;
 mod redact;
 mod retention;
@@ -29,6 +30,7 @@ use parlor_gateway::auth::SignUp;
 use parlor_model::TokenPrice;
 use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
+use parlor_ports::model_connector::ModelLimits;
 use parlor_workers::companions::GenerationOptions;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -268,6 +270,8 @@ pub struct Config {
     warnings: Vec<String>,
     /// Only set while nothing else sets `llm`.
     connected: Option<ConnectedModel>,
+    /// The limits from the page that nothing else overrides.
+    page_limits: ModelLimits,
 }
 
 /// The settings file, read by the same crate as worlds (figment's own feature brings an older one).
@@ -380,7 +384,9 @@ impl Config {
             env,
             warnings,
             connected: None,
+            page_limits: ModelLimits::default(),
         };
+        let config = config.with_stored_limits()?;
         if config.is_set("llm") {
             return Ok(config);
         }
@@ -437,7 +443,12 @@ impl Config {
             let at = values.partition_point(|(other, _)| *other < key);
             values.insert(at, (key, self.settings.chain().to_string()));
         }
-        Ok(values.into_iter().map(row).collect())
+        let mut rows: Vec<_> = values.into_iter().map(row).collect();
+        for limit in self.page_limit_origins()? {
+            let at = rows.partition_point(|(other, ..)| *other < limit.0);
+            rows.insert(at, limit);
+        }
+        Ok(rows)
     }
 
     /// Every setting that has a value, by its dotted key.

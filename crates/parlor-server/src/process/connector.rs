@@ -18,8 +18,8 @@ use parlor_dialect::llm::{
 use parlor_dialect::registry;
 use parlor_model::{Clock, World, container};
 use parlor_ports::model_connector::{
-    ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelStatus,
-    ModelTrial, OwnLife, ProviderAccess, takes_model,
+    ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
+    ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer, takes_model,
 };
 use parlor_ports::usage::DailyLimits;
 use parlor_workers::StepRunner;
@@ -171,10 +171,7 @@ impl LiveConnector {
         self.slot.replace(next);
 
         follower.runner.let_decide(deciders);
-        for world in worlds.iter() {
-            let runtime = (follower.recast)(world.clone()).map_err(invalid)?;
-            follower.runner.recast(runtime);
-        }
+        rebuild(follower, &worlds)?;
         tracing::info!(model, "the operator changed the language model");
         Ok(())
     }
@@ -242,6 +239,9 @@ impl ModelConnector for LiveConnector {
             obstacle: self.follower().err(),
             key_variables: key_variables.collect(),
             warning: strangers::warning(&worlds, &current.config),
+            limits: current.config.settings.model_limits(),
+            fixed_limits: current.config.fixed_limits(),
+            can_change_limits: self.follower.is_ok(),
             scripted_worlds: scripted.map(|world| world.name.clone()).collect(),
         }
     }
@@ -279,9 +279,60 @@ impl ModelConnector for LiveConnector {
         self.switch(Some(candidate)).await
     }
 
+    async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError> {
+        let follower = self.follower.as_deref().map_err(Clone::clone)?;
+        let _casts = follower.casts.lock().await;
+
+        let worlds = self.runner.worlds().all();
+        let config = self.slot.current().config.with_page_limits(limits);
+        let next = self
+            .slot
+            .prepare(config.map_err(invalid)?)
+            .map_err(invalid)?;
+        let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+
+        next.config.save_page_limits().map_err(not_saved)?;
+        self.slot.replace(next);
+        follower.runner.let_decide(deciders);
+        rebuild(follower, &worlds)?;
+        tracing::info!(
+            ?limits,
+            "the operator changed the limits of the language model"
+        );
+        Ok(())
+    }
+
+    async fn typical_answer(
+        &self,
+        model: Option<(&ProviderAccess, &str)>,
+    ) -> Result<TypicalAnswer, ConnectError> {
+        let current = self.slot.current();
+        let models = match model {
+            Some((access, name)) => {
+                let config = self.config_with(Some(self.candidate(access, name)?));
+                Some(Arc::new(
+                    models::unmetered(&config, self.clock.clone()).map_err(invalid)?,
+                ))
+            }
+            None => current.models.clone(),
+        };
+        let models = models.ok_or_else(|| unusable(ClientBuildError::NoModel))?;
+        let answer = models.typical_answer(&current.config.settings.prices).await;
+        answer.map_err(unusable)
+    }
+
     async fn disconnect(&self) -> Result<(), ConnectError> {
         self.switch(None).await
     }
+}
+
+/// Rebuilds the running worlds with the models that are now in the slot.
+fn rebuild(follower: &CatalogueFollower, worlds: &[Arc<World>]) -> Result<(), ConnectError> {
+    for world in worlds {
+        let runtime = (follower.recast)(world.clone()).map_err(invalid)?;
+        follower.runner.recast(runtime);
+    }
+    Ok(())
 }
 
 /// A field of a form, unless it was left empty.

@@ -907,6 +907,47 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/model/estimate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Estimate an answer
+         * @description Asks the provider for the model's context size and price, which costs nothing.
+         */
+        post: operations["estimate_answer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/model/limits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** The model's limits */
+        get: operations["model_limits"];
+        /**
+         * Change the model's limits
+         * @description Replaces all that the settings don't fix. They apply from the next call on, after a restart, and to any other model.
+         */
+        put: operations["change_model_limits"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/model/list": {
         parameters: {
             query?: never;
@@ -3042,6 +3083,31 @@ export interface components {
             /** @description One of the world's actions. */
             name: string;
         };
+        /** @description The size and cost of a typical answer, once a talk or its past is long enough to fill the prompt. */
+        AnswerEstimate: {
+            /**
+             * Format: double
+             * @description Its cost without caching; null unless the provider or the setting `prices` has a price for the model.
+             */
+            cost: number | null;
+            /** @description `USD` for a price that the provider publishes; otherwise null. */
+            currency: string | null;
+            /**
+             * Format: int32
+             * @description Tokens read.
+             */
+            tokensIn: number;
+            /**
+             * Format: int32
+             * @description The limit for its prompt.
+             */
+            tokensInMax: number;
+            /**
+             * Format: int32
+             * @description Tokens written, without any reasoning.
+             */
+            tokensOut: number;
+        };
         /**
          * @description How to deliver the answer.
          * @example {
@@ -3055,6 +3121,11 @@ export interface components {
         /** @description A line and the character's answer. */
         AnsweredLine: {
             answer?: components["schemas"]["LineShape"] | null;
+            /**
+             * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
+             *     `bad_request`.
+             */
+            cause?: string | null;
             /** @description The line that was answered; for a regenerated or continued line, its previous state. */
             line: components["schemas"]["LineShape"];
             /** @description The same in a sentence for the person. */
@@ -3070,6 +3141,11 @@ export interface components {
             answer?: components["schemas"]["RoomLineShape"] | null;
             /** @description The answers, and what characters said to those; oldest first. Empty if no character felt addressed. */
             answers: components["schemas"]["RoomLineShape"][];
+            /**
+             * @description The more exact reason for the state, if one is known: `bad_key`, `unknown_model`, `no_credit`, `rate_limited` or
+             *     `bad_request`.
+             */
+            cause?: string | null;
             /** @description The line that was answered. */
             line: components["schemas"]["RoomLineShape"];
             /** @description The same in a sentence for the person. */
@@ -3973,6 +4049,13 @@ export interface components {
          * @enum {string}
          */
         EntrySource: "you" | "notebook" | "character" | "other";
+        /**
+         * @description The model to estimate.
+         * @example {}
+         */
+        EstimateRequest: {
+            candidate?: components["schemas"]["ConnectRequest"] | null;
+        };
         /** @description An exchange of the bus. */
         Exchange: {
             /** @description Its name. */
@@ -4146,6 +4229,8 @@ export interface components {
              * @example ai
              */
             role: string;
+            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
@@ -4777,6 +4862,50 @@ export interface components {
              */
             warmth: number;
         };
+        /** @description The limits in force, and which of them can be changed. */
+        LimitState: {
+            /** @description False if the server's roles run apart, or the run is being recorded. */
+            canChange: boolean;
+            /** @description The settings that fix a limit, such as `llm_temperature`, each with the variable or file that sets it. */
+            fixed: {
+                [key: string]: string;
+            };
+            values: components["schemas"]["LimitValues"];
+        };
+        /**
+         * @description The server's limits for language models. Null, or leaving one out, selects its default. A world's own context size,
+         *     reply length and temperature take precedence.
+         * @example {
+         *       "callsPerDayMax": 500
+         *     }
+         */
+        LimitValues: {
+            /**
+             * Format: int64
+             * @description The maximum number of calls per day, in all worlds together. By default there is no limit.
+             */
+            callsPerDayMax?: number | null;
+            /**
+             * Format: int32
+             * @description The maximum number of tokens in a prompt, 1,024 to 1,000,000. By default 8,192, unless a card needs more.
+             */
+            contextTokensMax?: number | null;
+            /**
+             * Format: int32
+             * @description The maximum number of tokens in a reply, 16 to 65,536. By default 1,024.
+             */
+            replyTokensMax?: number | null;
+            /**
+             * Format: double
+             * @description 0 to 2. By default the provider's own.
+             */
+            temperature?: number | null;
+            /**
+             * Format: int64
+             * @description The same for the tokens that are read and written.
+             */
+            tokensPerDayMax?: number | null;
+        };
         /**
          * @description A change to a line: give exactly one of the two fields.
          * @example {
@@ -4840,6 +4969,8 @@ export interface components {
              * @description When it was said.
              */
             timestamp: string;
+            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
@@ -5682,6 +5813,8 @@ export interface components {
             obstacle: components["schemas"]["ModelObstacle"] | null;
             /** @description The worlds whose characters stay scripted with any model, because none has a dialect of kind `llm`. */
             scriptedWorlds: string[];
+            /** @description Present if strangers can use the model although sign-up is restricted. It names the remedy. */
+            warning?: string | null;
         };
         /** @description How much of a world's month is no longer in the store. */
         MonthGap: {
@@ -6012,6 +6145,11 @@ export interface components {
              */
             cost: number;
             /**
+             * Format: double
+             * @description The same part of `cost`.
+             */
+            costForMemory: number;
+            /**
              * Format: date
              * @description The day, in UTC.
              * @example 2026-01-31
@@ -6029,6 +6167,11 @@ export interface components {
              * @description Of the tokens read, those that came from the provider's cache.
              */
             tokensCached: number;
+            /**
+             * Format: int64
+             * @description Of the tokens read and written, those for summaries and embeddings. They don't count against the daily limit.
+             */
+            tokensForMemory: number;
             /**
              * Format: int64
              * @description Tokens read.
@@ -6501,6 +6644,8 @@ export interface components {
             timestamp: string;
             /** @description Who is addressed. */
             to: string[];
+            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
             /** @description Only they heard it. */
@@ -6753,6 +6898,13 @@ export interface components {
             text: string;
             /** @description Oldest first; empty if you never heard it. */
             told: components["schemas"]["SecretTelling"][];
+        };
+        /** @description What all worlds together may spend and have spent today. */
+        ServerBudget: {
+            /** @description Requests. */
+            calls: components["schemas"]["Share"];
+            /** @description Tokens read and written. */
+            tokens: components["schemas"]["Share"];
         };
         /** @description One page of a person's sessions. */
         SessionList: {
@@ -7261,6 +7413,7 @@ export interface components {
              *     operator or an administrator.
              */
             latestFailures: components["schemas"]["LatestFailure"][];
+            serverBudget?: components["schemas"]["ServerBudget"] | null;
         };
         /** @description The tokens that a backend passes on to its user. */
         UserTokens: {
@@ -12357,6 +12510,272 @@ export interface operations {
             };
             /** @description `model_is_set`, `recording`, `roles_apart` */
             409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    estimate_answer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["EstimateRequest"];
+            };
+        };
+        responses: {
+            /** @description Under the limits in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnswerEstimate"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_model` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    model_limits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description As they are now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LimitState"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_model_limits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["LimitValues"];
+            };
+        };
+        responses: {
+            /** @description They are in force. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LimitState"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_saved`, `model_is_set`, `recording`, `roles_apart` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
                 headers: {
                     [name: string]: unknown;
                 };

@@ -8,6 +8,9 @@ export type ModelState = Schemas['ModelState'];
 export type FoundProvider = Schemas['FoundProvider'];
 export type ProviderRequest = Schemas['ProviderRequest'];
 export type ConnectRequest = Schemas['ConnectRequest'];
+export type LimitValues = Schemas['LimitValues'];
+export type LimitState = Schemas['LimitState'];
+export type AnswerEstimate = Schemas['AnswerEstimate'];
 
 export const modelRequests = {
   state: () => ask(client.GET('/api/model')),
@@ -16,6 +19,9 @@ export const modelRequests = {
   test: (body: ConnectRequest) => ask(client.POST('/api/model/test', { body })),
   connect: (body: ConnectRequest) => ask(client.PUT('/api/model', { body })),
   switchOwnLife: (world: string, usesModel: boolean) => ask(client.PUT('/api/worlds/{world}/own-life', { params: { path: { world } }, body: { usesModel } })),
+  limits: () => ask(client.GET('/api/model/limits')),
+  changeLimits: (body: LimitValues) => ask(client.PUT('/api/model/limits', { body })),
+  estimate: (candidate?: ConnectRequest) => ask(client.POST('/api/model/estimate', { body: { candidate: candidate ?? null } })),
   disconnect: () => ask(client.DELETE('/api/model')),
 };
 

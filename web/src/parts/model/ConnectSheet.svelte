@@ -4,6 +4,8 @@
   import { type ConnectRequest, type ModelState, modelRequests, reasonOf, sentence } from '../../lib/model/requests';
   import { worlds } from '../../lib/worlds.svelte';
   import Sheet from '../Sheet.svelte';
+  import AnswerCost from './AnswerCost.svelte';
+  import LimitsForm from './LimitsForm.svelte';
   import LocalModels from './LocalModels.svelte';
   import OwnLifeSwitch from './OwnLifeSwitch.svelte';
   import ProviderForm from './ProviderForm.svelte';
@@ -13,6 +15,8 @@
   let status = $state.raw<ModelState | null>(null);
   let failure = $state<string | null>(null);
   let isChoosing = $state(false);
+  /** Counts the changes of the limits, after each of which the estimates are made again. */
+  let limitChanges = $state(0);
   let summary = $state<HTMLElement>();
   const scripted = $derived(status?.scriptedWorlds.map((name) => worlds.named(name)?.title ?? name) ?? []);
   const lives = $derived(worlds.all?.flatMap(({ name, title, ownLife }) => (ownLife?.canSwitch ? [{ name, title, ownLife }] : [])) ?? []);
@@ -32,6 +36,11 @@
     await worlds.changed();
   }
 
+  function limitsSaved(): void {
+    limitChanges += 1;
+    void worlds.changed();
+  }
+
   const connect = async (request: ConnectRequest): Promise<void> => show(await modelRequests.connect(request));
   const disconnect = (): Promise<unknown> => modelRequests.disconnect().then(show, (error) => (failure = reasonOf(error)));
 </script>
@@ -49,6 +58,9 @@
           <p>It is used because {status.keyVariables[status.current.provider]} is set. A model that you connect here takes its place.</p>
         {/if}
         {#if status.current?.address}<p class="soft">At {status.current.address}</p>{/if}
+        {#if status.current}
+          {#key [status, limitChanges]}<AnswerCost />{/key}
+        {/if}
         {#if scripted.length > 0}
           <p class="soft">
             Characters in {names(scripted)} stay scripted. To make them use the model, give them a dialect of
@@ -77,8 +89,9 @@
         </div>
       {:else}
         <LocalModels {connect} />
-        <ProviderForm {status} {connect} />
+        <ProviderForm {status} {connect} {limitChanges} />
       {/if}
+      <LimitsForm onsaved={limitsSaved} />
     {:else if !failure}
       <p class="soft" role="status">One moment …</p>
     {/if}

@@ -2,8 +2,9 @@
   import { tick } from 'svelte';
   import { duration } from '../../lib/format';
   import { type ConnectRequest, type ModelState, modelRequests, reasonOf, WAITING } from '../../lib/model/requests';
+  import AnswerCost from './AnswerCost.svelte';
 
-  let { status, connect }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void> } = $props();
+  let { status, connect, limitChanges }: { status: ModelState; connect: (request: ConnectRequest) => Promise<void>; limitChanges: number } = $props();
 
   /** `example` is a sample address, for self-hosted providers that need no key. */
   const PROVIDERS = [
@@ -24,6 +25,8 @@
   let key = $state('');
   let model = $state('');
   let listed = $state.raw<string[]>([]);
+  /** The model that was last picked from the list or tested. Only then are its address and key known to be complete. */
+  let candidate = $state.raw<ConnectRequest | null>(null);
   let doing = $state<'list' | 'test' | 'connect' | null>(null);
   let outcome = $state('');
   let failure = $state<string | null>(null);
@@ -36,6 +39,7 @@
 
   function forgetAnswers(): void {
     listed = [];
+    candidate = null;
     outcome = '';
     failure = null;
   }
@@ -73,6 +77,7 @@
       listed = (await modelRequests.list(access)).items;
       if (listed.length === 0) outcome = 'It lists no models. Type the name of one.';
       else if (!listed.includes(model)) model = listed.length === 1 ? (listed[0] ?? '') : '';
+      candidate = listed.includes(model) ? { ...access, model } : null;
       await focusModel();
     });
   }
@@ -81,6 +86,7 @@
     if (!form?.reportValidity()) return;
     await attempt('test', async () => {
       const { reply, elapsedMs } = await modelRequests.test({ ...access, model });
+      candidate = { ...access, model };
       const time = duration(elapsedMs * 1_000);
       outcome = reply === null ? `It answered in ${time}, but not to “Hello!”.` : `It works. To “Hello!” it said “${reply}” in ${time}.`;
     });
@@ -93,6 +99,7 @@
 
   function chosen(): void {
     outcome = '';
+    candidate = model === UNLISTED ? null : { ...access, model };
     if (model !== UNLISTED) return;
     model = '';
     listed = [];
@@ -136,6 +143,9 @@
       <button type="button" class="button" onclick={list}>{doing === 'list' ? 'Asking …' : 'List models'}</button>
     </div>
   </div>
+  {#if candidate?.model === model}
+    {#key limitChanges}<AnswerCost {candidate} />{/key}
+  {/if}
   <div class="ways">
     <button type="submit" class="button primary">{doing === 'connect' ? 'Connecting …' : 'Connect'}</button>
     <button type="button" class="button" onclick={test}>{doing === 'test' ? 'Testing …' : 'Test'}</button>

@@ -235,7 +235,7 @@ pub(crate) async fn test_model(
 }
 
 impl ConnectRequest {
-    fn into_parts(self) -> (ProviderAccess, String) {
+    pub(super) fn into_parts(self) -> (ProviderAccess, String) {
         let access = ProviderAccess {
             provider: self.provider,
             address: self.address,

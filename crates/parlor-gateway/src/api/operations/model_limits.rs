@@ -1,0 +1,150 @@
+//! The size and cost of the language model's answers, which the operator may limit while the server runs.
+
+use super::model::ConnectRequest;
+use crate::extract::JsonBody;
+use crate::openapi::errors::{ConnectErrors, OperatorErrors};
+use crate::operator::Operator;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_ports::model_connector::ModelLimits;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+
+/// The server's limits for language models. Null, or leaving one out, selects its default. A world's own context size,
+/// reply length and temperature take precedence.
+#[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+#[schema(example = json!({"callsPerDayMax": 500}))]
+pub(crate) struct LimitValues {
+    /// The maximum number of tokens in a prompt, 1,024 to 1,000,000. By default 8,192, unless a card needs more.
+    context_tokens_max: Option<u32>,
+    /// The maximum number of tokens in a reply, 16 to 65,536. By default 1,024.
+    reply_tokens_max: Option<u32>,
+    /// 0 to 2. By default the provider's own.
+    temperature: Option<f64>,
+    /// The maximum number of calls per day, in all worlds together. By default there is no limit.
+    calls_per_day_max: Option<u64>,
+    /// The same for the tokens that are read and written.
+    tokens_per_day_max: Option<u64>,
+}
+
+/// The limits in force, and which of them can be changed.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct LimitState {
+    values: LimitValues,
+    /// The settings that fix a limit, such as `llm_temperature`, each with the variable or file that sets it.
+    fixed: BTreeMap<String, String>,
+    /// False if the server's roles run apart, or the run is being recorded.
+    can_change: bool,
+}
+
+/// The model to estimate.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({}))]
+pub(crate) struct EstimateRequest {
+    /// Left out for the model that is in use.
+    candidate: Option<ConnectRequest>,
+}
+
+/// The size and cost of a typical answer, once a talk or its past is long enough to fill the prompt.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct AnswerEstimate {
+    /// The limit for its prompt.
+    tokens_in_max: u32,
+    /// Tokens read.
+    tokens_in: u32,
+    /// Tokens written, without any reasoning.
+    tokens_out: u32,
+    /// Its cost without caching; null unless the provider or the setting `prices` has a price for the model.
+    #[schema(required = true)]
+    cost: Option<f64>,
+    /// `USD` for a price that the provider publishes; otherwise null.
+    #[schema(required = true)]
+    currency: Option<&'static str>,
+}
+
+/// The model's limits
+#[utoipa::path(get, path = "/api/model/limits", tag = "operation",
+    responses((status = 200, body = LimitState, description = "As they are now."), OperatorErrors))]
+pub(crate) async fn model_limits(_: Operator, State(app): State<AppState>) -> Json<LimitState> {
+    state(&app)
+}
+
+/// Change the model's limits
+///
+/// Replaces all that the settings don't fix. They apply from the next call on, after a restart, and to any other model.
+#[utoipa::path(put, path = "/api/model/limits", tag = "operation",
+    request_body = LimitValues,
+    responses(
+        (status = 200, body = LimitState, description = "They are in force."),
+        (status = 409, description = "`not_saved`"),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn change_model_limits(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(values): JsonBody<LimitValues>,
+) -> Result<Json<LimitState>, Problem> {
+    let limits = ModelLimits {
+        context_tokens_max: values.context_tokens_max,
+        reply_tokens_max: values.reply_tokens_max,
+        temperature: values.temperature,
+        calls_per_day_max: values.calls_per_day_max,
+        tokens_per_day_max: values.tokens_per_day_max,
+    };
+    app.models.set_limits(limits).await?;
+    Ok(state(&app))
+}
+
+/// Estimate an answer
+///
+/// Asks the provider for the model's context size and price, which costs nothing.
+#[utoipa::path(post, path = "/api/model/estimate", tag = "operation",
+    request_body = EstimateRequest,
+    responses(
+        (status = 200, body = AnswerEstimate, description = "Under the limits in force."),
+        ConnectErrors, OperatorErrors,
+    ))]
+pub(crate) async fn estimate_answer(
+    _: Operator,
+    State(app): State<AppState>,
+    JsonBody(request): JsonBody<EstimateRequest>,
+) -> Result<Json<AnswerEstimate>, Problem> {
+    let candidate = request.candidate.map(ConnectRequest::into_parts);
+    let candidate = candidate
+        .as_ref()
+        .map(|(access, model)| (access, model.as_str()));
+    let answer = app.models.typical_answer(candidate).await?;
+    Ok(Json(AnswerEstimate {
+        tokens_in_max: answer.tokens_in_max,
+        tokens_in: answer.tokens_in,
+        tokens_out: answer.tokens_out,
+        cost: answer.cost,
+        currency: answer.is_price_published.then_some("USD"),
+    }))
+}
+
+fn state(app: &AppState) -> Json<LimitState> {
+    let status = app.models.status();
+    let limits = status.limits;
+    let fixed = status.fixed_limits.into_iter();
+    Json(LimitState {
+        values: LimitValues {
+            context_tokens_max: limits.context_tokens_max,
+            reply_tokens_max: limits.reply_tokens_max,
+            temperature: limits.temperature,
+            calls_per_day_max: limits.calls_per_day_max,
+            tokens_per_day_max: limits.tokens_per_day_max,
+        },
+        fixed: fixed
+            .map(|(name, source)| (format!("llm_{name}"), source))
+            .collect(),
+        can_change: status.can_change_limits,
+    })
+}
