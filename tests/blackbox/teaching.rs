@@ -143,7 +143,8 @@ async fn each_exercise_shows_what_it_says_in_each_shell() {
     // They mostly wait; and a class does its lessons at the same time.
     let students = join_all(lessons.into_iter().map(follow)).await.len();
 
-    assert_eq!(page(&address).await.matches("<td>★").count(), students);
+    let board = page(&address).await;
+    assert_eq!(board.matches("<td>★").count(), students, "{board}");
     let queues = broker.tool(
         "rabbitmq",
         &[
