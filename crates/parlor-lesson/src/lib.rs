@@ -11,6 +11,7 @@ mod check;
 mod class;
 mod course;
 mod goal;
+mod ports;
 mod progress;
 mod servers;
 mod shell;

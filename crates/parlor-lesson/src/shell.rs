@@ -3,21 +3,18 @@
 use super::attempt::{self, LessonAttempt};
 use super::class::Membership;
 use super::course::Lesson;
+use super::ports::ReservedPorts;
 use super::servers::LessonServers;
 use super::text;
 use anyhow::{Context, bail};
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_server::config::Config;
-use parlor_server::ids::random_id;
 use std::io::IsTerminal;
-use std::net::{Ipv4Addr, TcpListener};
 use std::path::Path;
 use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
 
-/// The range lies below the ephemeral ports that systems assign to outgoing connections.
-const PORTS: std::ops::Range<u16> = 20_000..30_000;
 const REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The student's own settings that would make a lesson behave differently.
 const UNSET: [&str; 11] = [
@@ -82,7 +79,8 @@ pub(super) async fn begin(
 
 async fn enter(attempt: &LessonAttempt, lesson: &Lesson) -> anyhow::Result<()> {
     attempt.record.servers.prepare().await?;
-    let variables = variables(attempt)?;
+    let ports = ReservedPorts::reserve()?;
+    let variables = variables(attempt, &ports)?;
     let script = attempt.own("enter");
     std::fs::write(&script, script_of(&attempt.folder, &variables))?;
 
@@ -184,9 +182,12 @@ fn unowned(home: &Path) -> impl Iterator<Item = LessonAttempt> {
     all.filter(|attempt| !attempt.is_owned())
 }
 
-fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, String)>> {
+fn variables(
+    attempt: &LessonAttempt,
+    ports: &ReservedPorts,
+) -> anyhow::Result<Vec<(&'static str, String)>> {
     let text = |path: &Path| path.to_string_lossy().into_owned();
-    let [port, spare, other] = free_ports()?;
+    let [port, spare, other] = ports.numbers;
     let programs = std::env::current_exe()?
         .parent()
         .map(text)
@@ -208,15 +209,6 @@ fn variables(attempt: &LessonAttempt) -> anyhow::Result<Vec<(&'static str, Strin
         ("came_from", text(&came_from)),
     ]);
     Ok(variables)
-}
-
-fn free_ports() -> anyhow::Result<[u16; 3]> {
-    let first = PORTS.start + random_id().as_fields().1 % (PORTS.end - PORTS.start);
-    let free = (first..PORTS.end)
-        .chain(PORTS)
-        .filter(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok());
-    let ports: Vec<_> = free.take(3).collect();
-    ports.try_into().ok().context("no port is free")
 }
 
 /// The script that another shell sources to enter the lesson.
