@@ -135,8 +135,15 @@ impl Summaries {
             let left = &due.lines[done..];
             let lines = &left[..model.summary_room(prompt, left).await];
             let summary = match model.summarize(prompt, &memory.summary, lines).await {
-                // A content filter would block these lines again after every answer.
-                Err(error) if error.state() == AnswerState::Refused => String::new(),
+                // The provider would reject these lines again after every answer.
+                Err(error)
+                    if matches!(
+                        error.state(),
+                        AnswerState::Refused | AnswerState::BadRequest
+                    ) =>
+                {
+                    String::new()
+                }
                 summary => summary?,
             };
             let is_usable = !summary.is_empty() && continues_summary(&summary, &memory.summary);
