@@ -39,7 +39,8 @@ impl Call<'_> {
         let schema = schema_of(actions);
         let question = format!(
             "{NOTE_BEGINS} What do you do with that reply, if anything? Answer with one JSON object that fits this \
-             JSON Schema, and with nothing else: {schema}]"
+             JSON Schema, and with nothing else: {schema}\nList only what you really do right now. If something was \
+             only mentioned, asked about or declined, or if you only talk, answer {{\"actions\": []}}.]"
         );
         let request = |limits: &PromptLimits| {
             let mut request = prompt(limits);
