@@ -27,6 +27,7 @@ mod commands;
 mod companions;
 mod connecting;
 mod copies;
+mod costs;
 mod deeds;
 mod deploy;
 mod docs;

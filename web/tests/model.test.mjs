@@ -17,6 +17,7 @@ const SIZES = [
 /** The paths requested from the stub, which acts as Ollama and, under /v1, as a provider that requires a key. */
 const asked = [];
 let ending = 'stop';
+let isKeyRevoked = false;
 const provider = createServer(async (request, response) => {
   asked.push(request.url);
   const send = (status, body) => response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
@@ -25,8 +26,8 @@ const provider = createServer(async (request, response) => {
   if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true, done_reason: ending });
   if (!request.url.startsWith('/v1/')) return send(404, {});
   const key = request.headers.authorization?.replace('Bearer ', '');
-  if (key !== KEY) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
-  if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron' }] });
+  if (key !== KEY || isKeyRevoked) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
+  if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron', context_length: 200_000, pricing: { prompt: '0.000001', completion: '0.000005' } }] });
   const choices = [{ delta: { content: await reply() }, finish_reason: 'stop' }];
   response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
 });
@@ -88,6 +89,7 @@ test('a local model is connected in one click, and answers the next line of the 
   const cut = page.getByRole('listitem').filter({ hasText: 'cut off at its length limit' });
   await cut.getByRole('button', { name: 'Continue' }).waitFor();
   await checkSizes(page, 'model-cut-off');
+  await page.reload();
   ending = 'stop';
   await cut.getByRole('button', { name: 'Continue' }).click();
   await until('the rest', async () => /pebble.*pebble/s.test((await lines(page)).at(-1)[1]));
@@ -115,6 +117,7 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await page.getByLabel('API key').fill(KEY);
   await press(page, 'List models');
   await page.getByRole('combobox', { name: 'Model', exact: true }).selectOption('heron');
+  await page.getByText(/at most 8,192.*That costs about \$0\.00/s).waitFor();
   await press(page, 'Test');
   await page.getByText(/It works.*of heron/).waitFor();
   await checkSizes(page, 'model-tested');
@@ -130,6 +133,35 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await press(page, 'Disconnect');
   await page.getByRole('heading', { name: 'The voices are scripted' }).waitFor();
   assert.equal((await server.get('/api/worlds/friends')).model, null);
+  assert.deepEqual(page.faults, []);
+});
+
+test('the limits are saved in the dialog, and a rejected key leads back to it', async (t) => {
+  const server = await start(t, ['companions']);
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  const choice = { provider: 'openai', model: 'heron', address: `${address()}/v1`, key: KEY };
+  const connected = await fetch(`${server.url}/api/model`, { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(choice) });
+  assert.equal(connected.status, 200);
+
+  isKeyRevoked = true;
+  await say(page, 'Hello.');
+  const trouble = page.getByRole('listitem').filter({ hasText: 'The key for the model is wrong' });
+  await trouble.waitFor();
+  isKeyRevoked = false;
+  await checkSizes(page, 'model-bad-key');
+  await trouble.getByRole('button', { name: 'Change the model' }).click();
+
+  await page.getByLabel('Context size').fill('4000');
+  await page.getByLabel('Calls per day').fill('50');
+  await press(page, 'Save the limits');
+  await page.getByText('at most 4,000').waitFor();
+  await checkSizes(page, 'model-limits');
+  await page.getByLabel('Context size').fill('');
+  await press(page, 'Save the limits');
+  await page.getByText('at most 8,192').waitFor();
+  const { values } = await server.get('/api/model/limits');
+  assert.deepEqual([values.contextTokensMax, values.callsPerDayMax], [null, 50]);
   assert.deepEqual(page.faults, []);
 });
 
