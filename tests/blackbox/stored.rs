@@ -13,6 +13,7 @@
 //! From format 11 on Ross has told petra a posted fact, she has chosen a name, and Harry has travelled.
 //! From format 12 on quinn has dismissed a false alarm, a model has confirmed a doubtful one, and a poisoning followed.
 //! From format 13 on the store remembers a retention for talks, and rosa has taken back a line whose answer is withheld.
+//! From format 14 on sven has an answer that was cut off, and a summary has been paid from its own share.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -65,6 +66,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
         let kept = ended(parlor(dir, "retention")).await.well();
         assert!(kept.contains("36500d of people's talks"), "{kept}");
     }
+    if number_of(format) >= 14 {
+        svens_answer_is_truncated(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -74,7 +78,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_without_loss() {
-    for number in 1..=13 {
+    for number in 1..=14 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -170,6 +174,14 @@ async fn rosas_answer_is_withheld(api: &Api) {
 
     let remembered = get("/me/memories/tony-stark/entries?q=invent").await;
     assert_eq!(remembered["items"], json!([]));
+}
+
+async fn svens_answer_is_truncated(api: &Api) {
+    let sven = signed_in(api, "sven").await;
+    let get = async |path: &str| sven.get(api, path).await.expect(200);
+    let chat = text(&get("/me/sessions").await["items"][0]["id"]);
+    let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
+    assert_eq!(lines[1]["truncated"], true, "{lines}");
 }
 
 async fn nils_is_known(api: &Api) {
