@@ -140,6 +140,14 @@ async fn share_with_a_long_past(context: fn(String) -> String) -> usize {
             .contains("You remember this too")
     });
     assert_eq!(recalling.count(), 50);
+    let sizes = requests
+        .iter()
+        .map(|one| beginnings(&one.body, ANTHROPIC).last().unwrap().tokens);
+    println!(
+        "{} requests read {} tokens",
+        requests.len(),
+        sizes.sum::<usize>()
+    );
     read_from_cache(&requests, ANTHROPIC)
 }
 
@@ -152,6 +160,14 @@ async fn three_quarters_of_the_prompts_stay_cached_with_recall_from_a_long_past(
     println!("{share}% of the input is read from the cache");
     // The aim is 80%. The calls that summarise the whole past count too, and cost about three points.
     assert!(share >= 75, "{share}%");
+}
+
+#[tokio::test]
+async fn a_part_of_the_prompts_stays_cached_at_the_default_size_with_a_long_past() {
+    let share = share_with_a_long_past(|world| world).await;
+    println!("{share}% of the input is read from the cache");
+    // The lines that are recalled for each answer take a large part of so small a prompt.
+    assert!(share >= 30, "{share}%");
 }
 
 #[tokio::test]

@@ -102,7 +102,8 @@ async fn a_greeting_starts_no_summary_of_the_past() {
 async fn a_long_card_gets_the_room_that_it_needs_and_leaves_room_for_the_talk() {
     let chat = with_large_model(FAST, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
-    let persona = "At 6:15, she mends nets 1, 2 and 3. ".repeat(500) + "Her boat is the Quillwort.";
+    let persona =
+        "At 6:15, she mends nets 1, 2, 3, 4, 5. ".repeat(500) + "Her boat is the Quillwort.";
     let card = json!({"name": "Marla", "system_prompt": persona});
     let made = chat
         .ask(&ann.token, Method::POST, "/api/characters", card)
