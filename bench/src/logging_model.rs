@@ -2,7 +2,7 @@
 
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
-use axum::routing::post;
+use axum::routing::{get, post};
 use axum::{Json, Router};
 use serde_json::{Value, json};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -31,6 +31,7 @@ impl LoggingModel {
         };
         let app = Router::new()
             .route("/v1/chat/completions", post(complete))
+            .route("/v1/models", get(list))
             .route("/v1/embeddings", post(embed));
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("http://{}", listener.local_addr()?);
@@ -59,6 +60,11 @@ fn respond(text: &str, is_streamed: bool) -> Response {
     let end = json!({ "choices": [{ "index": 0, "delta": {}, "finish_reason": "stop" }] });
     let events = format!("data: {piece}\n\ndata: {end}\n\ndata: [DONE]\n\n");
     ([(CONTENT_TYPE, "text/event-stream")], events).into_response()
+}
+
+/// Under the name `hosted`, it reports a context as large as those of the big providers.
+async fn list() -> Json<Value> {
+    Json(json!({ "data": [{ "id": "hosted", "context_length": 1_000_000 }, { "id": "stub" }] }))
 }
 
 async fn embed(Json(request): Json<Value>) -> Json<Value> {

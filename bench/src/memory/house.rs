@@ -173,7 +173,7 @@ impl<'a> MemoryHouse<'a> {
     /// Starts the server. With an embedding model, returns when all lines are embedded.
     pub(super) async fn open(&self, embeddings: Option<&str>) -> anyhow::Result<OpenHouse<'_>> {
         let settings = format!(
-            "data_dir = \"data\"\nstore = \"{}\"\nllm = \"openai:stub@{}/v1\"\nembeddings = \"{}\"\n\
+            "data_dir = \"data\"\nstore = \"{}\"\nllm = \"openai:hosted@{}/v1\"\nembeddings = \"{}\"\n\
              [limits]\nlines_per_minute = 100000000\n",
             self.postgres
                 .map_or("sqlite", |servers| &servers.postgres_url),
