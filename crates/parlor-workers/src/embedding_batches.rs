@@ -2,9 +2,10 @@
 //! and finds out how many texts it takes at once.
 
 use parking_lot::Mutex;
+use parlor_model::AnswerState;
 use parlor_model::past_talks::Embedding;
-use parlor_ports::PortResult;
 use parlor_ports::dialect::Embedder;
+use parlor_ports::{PortError, PortResult};
 use std::collections::HashMap;
 
 /// Sent to check that the model works at all, after it has refused other texts.
@@ -36,16 +37,24 @@ impl BatchLimits {
 
         let limit = self.0.lock().get(embedder.name()).copied();
         let is_tried = limit.is_none_or(|limit| texts.len() <= limit);
+        let mut is_refused = false;
         if is_tried {
             let refusal = match embedder.embed(texts, None).await {
                 Ok(embeddings) => return Ok(embeddings.into_iter().map(Some).collect()),
-                Err(error) if error.is_retryable() => return Err(error),
+                Err(error) if asks_to_wait(&error) => return Err(error),
                 Err(error) => error,
             };
-            if !std::mem::replace(is_known_to_work, true) {
+
+            // Some servers fail on a certain text as if they were down, so each such failure needs a new check.
+            is_refused = !refusal.is_retryable();
+            if !std::mem::replace(is_known_to_work, true) || !is_refused {
                 embedder.embed(&[HARMLESS_TEXT.to_owned()], None).await?;
             }
             if texts.len() == 1 {
+                // The server may have been down until just before that check.
+                if !is_refused && let Ok(embeddings) = embedder.embed(texts, None).await {
+                    return Ok(embeddings.into_iter().map(Some).collect());
+                }
                 tracing::warn!(error = %refusal, "a line can't be embedded, and is found by its words only");
                 return Ok(vec![None]);
             }
@@ -57,7 +66,7 @@ impl BatchLimits {
             all.extend(Box::pin(self.embed_part(embedder, part, is_known_to_work)).await?);
         }
 
-        if is_tried && all.iter().all(Option::is_some) {
+        if is_refused && all.iter().all(Option::is_some) {
             let mut limits = self.0.lock();
             let limit = limits.entry(embedder.name().to_owned()).or_insert(half);
             *limit = half.min(*limit);
@@ -66,15 +75,20 @@ impl BatchLimits {
     }
 }
 
+/// True if the failure says nothing about the texts: a budget is spent, or the provider wants a pause.
+fn asks_to_wait(error: &PortError) -> bool {
+    error.is_retryable()
+        && (error.state() != AnswerState::Unavailable || error.retry_after().is_some())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use async_trait::async_trait;
-    use parlor_ports::PortError;
     use std::sync::atomic::{AtomicUsize, Ordering};
     use uuid::Uuid;
 
-    /// Refuses the text "bad", and batches of more than `batch_max` texts.
+    /// Refuses the text "bad", and batches of more than `batch_max` texts. It crashes on the text "poison".
     struct PickyModel {
         batch_max: usize,
         requests: AtomicUsize,
@@ -90,6 +104,9 @@ mod tests {
             self.requests.fetch_add(1, Ordering::Relaxed);
             if texts.len() > self.batch_max || texts.iter().any(|text| text == "bad") {
                 return Err(PortError::terminal("picky", "no"));
+            }
+            if texts.iter().any(|text| text == "poison") {
+                return Err(PortError::retryable("picky", "500"));
             }
             Ok(vec![Embedding::of(&[1.0]).unwrap(); texts.len()])
         }
@@ -120,6 +137,20 @@ mod tests {
         let limits = BatchLimits::default();
         assert_eq!(embed(&limits, 64, &[37]).await, Ok((vec![37], 14)));
         assert_eq!(embed(&limits, 64, &[]).await, Ok((vec![], 1)));
+    }
+
+    #[tokio::test]
+    async fn a_text_that_always_crashes_the_server_is_skipped() {
+        let model = PickyModel {
+            batch_max: 64,
+            requests: AtomicUsize::new(0),
+        };
+        let texts = ["good", "poison", "good", "good"].map(str::to_owned);
+
+        let embeddings = BatchLimits::default().embed(&model, &texts).await.unwrap();
+
+        let is_embedded: Vec<_> = embeddings.iter().map(Option::is_some).collect();
+        assert_eq!(is_embedded, [true, false, true, true]);
     }
 
     #[tokio::test]

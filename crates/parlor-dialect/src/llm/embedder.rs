@@ -50,6 +50,13 @@ fn failed(error: ModelError) -> PortError {
         ModelFault::BudgetSpent => {
             PortError::retryable(WHAT, error).with_state(AnswerState::OutOfBudget)
         }
+        ModelFault::RateLimited => PortError::retryable(WHAT, &error)
+            .with_retry_after(error.retry_after)
+            .with_state(AnswerState::RateLimited),
+        ModelFault::BadKey => PortError::retryable(WHAT, error).with_state(AnswerState::BadKey),
+        ModelFault::UnknownModel => {
+            PortError::retryable(WHAT, error).with_state(AnswerState::UnknownModel)
+        }
         _ => PortError::retryable(WHAT, &error).with_retry_after(error.retry_after),
     }
 }

@@ -207,6 +207,11 @@ impl ErrorContext<'_> {
         let word = word.map(|word| format!(" ({word})")).unwrap_or_default();
         let advice = match clue {
             Some(Clue::OutOfMemory) => "it is out of memory: free some, or name a smaller model",
+            Some(Clue::TooLong(_))
+                if self.request.is_some_and(|request| request.wants_embeddings) =>
+            {
+                "the text is too long for it to embed"
+            }
             _ if kind == ModelFault::BadKey && self.key.is_none() => {
                 "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
             }
