@@ -1,10 +1,10 @@
 //! What a model costs by default, how the operator limits that, and how its failures are reported.
 
-use crate::with_model::{ModelChat, Talk, text};
+use crate::with_model::{ModelChat, SUMMARY, Talk, text};
 use parlor_blackbox::{Answer, Api, Scratch, Setting, Signed, until};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::llm::tokens::estimate;
-use parlor_dialect::testkit::{FakeProvider, Fault, Script};
+use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest, Script};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -264,6 +264,40 @@ async fn summaries_have_an_extra_tenth_of_a_persons_budget() {
 
     assert_eq!(answers_of_model(&talk, 15).await, 15);
     assert_eq!(summaries(&chat.provider), 1);
+}
+
+#[tokio::test]
+async fn a_summary_on_which_the_server_always_fails_is_given_up() {
+    let chat = ModelChat::start(
+        Setting::Embedded,
+        &format!("llm_attempts_max = 1\n{FAST}"),
+        |world| world,
+    )
+    .await;
+    let is_poisoned = |asked: &RecordedRequest| {
+        asked.system.starts_with("You keep a summary") && asked.user.contains("Quillwort")
+    };
+    chat.provider
+        .fail_where(move |asked| is_poisoned(asked).then_some(Fault::Status(500)));
+    let ann = Signed::up(&chat.api, "ann").await;
+    let talk = chat.talk(&ann).await;
+    talk.say("Quillwort grows by the pond.").await;
+
+    until("a later summary is written", || async {
+        talk.say("Another heron has landed.").await;
+        let memory = ann.get(&chat.api, "/me/memories/tony-stark").await;
+        memory.text.contains(SUMMARY)
+    })
+    .await;
+
+    assert_eq!(
+        chat.provider
+            .requests()
+            .into_iter()
+            .filter(is_poisoned)
+            .count(),
+        3
+    );
 }
 
 #[tokio::test]

@@ -12,16 +12,19 @@ use parlor_model::recallable::is_recallable;
 use parlor_model::refusal::is_refusal;
 use parlor_model::room::Room;
 use parlor_model::{AnswerState, MessageKind, Prompt, PromptLine, SpeakerRole, World, words};
-use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
-use std::collections::HashSet;
+use parlor_ports::{PortError, PortResult};
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// How many lines a summary covers at most when it is written from scratch.
 const SUMMARIZED_LINES_MAX: usize = 4_000;
 /// Maximum number of model calls after one answer. The work resumes after the next answer.
 const CALLS_MAX: usize = 8;
+/// Lines are skipped once their summary has been refused this many times, or has failed this many times in another way.
+const REFUSALS_MAX: u32 = 2;
+const FAILURES_MAX: u32 = 3;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
 const UNSUMMARIZED_MAX: usize = 20;
 const UNSUMMARIZED_ELSEWHERE_MAX: usize = 4;
@@ -51,9 +54,8 @@ pub(super) struct Summaries {
     store: Arc<dyn Store>,
     /// The acquaintances whose summaries are being renewed.
     renewing: Mutex<HashSet<Acquaintance>>,
-    /// The acquaintances whose last summary the model refused to write. After a second refusal,
-    /// those lines are skipped.
-    refused: Mutex<HashSet<Acquaintance>>,
+    /// For each acquaintance, how many summaries in a row were refused or have failed.
+    failures: Mutex<HashMap<Acquaintance, u32>>,
 }
 
 impl Summaries {
@@ -61,7 +63,7 @@ impl Summaries {
         Self {
             store,
             renewing: Mutex::default(),
-            refused: Mutex::default(),
+            failures: Mutex::default(),
         }
     }
 
@@ -134,22 +136,20 @@ impl Summaries {
         for _ in 0..CALLS_MAX {
             let left = &due.lines[done..];
             let lines = &left[..model.summary_room(prompt, left).await];
-            let summary = match model.summarize(prompt, &memory.summary, lines).await {
-                // The provider would reject these lines again after every answer.
-                Err(error)
-                    if matches!(
-                        error.state(),
-                        AnswerState::Refused | AnswerState::BadRequest
-                    ) =>
-                {
-                    String::new()
-                }
-                summary => summary?,
+            let written = model.summarize(prompt, &memory.summary, lines).await;
+            // The model has just answered the person, so a failure is probably about these lines, and would recur after
+            // every answer.
+            let tries_max = match written.as_ref().err().map(PortError::state) {
+                None | Some(AnswerState::Refused | AnswerState::BadRequest) => REFUSALS_MAX,
+                Some(AnswerState::Unavailable | AnswerState::TooSlow) => FAILURES_MAX,
+                Some(_) => return written.map(drop),
             };
+
+            let summary = written.unwrap_or_default();
             let is_usable = !summary.is_empty() && continues_summary(&summary, &memory.summary);
-            let was_refused = self.refused.lock().remove(&due.of);
-            if !is_usable && !was_refused {
-                self.refused.lock().insert(due.of.clone());
+            let tries = 1 + self.failures.lock().remove(&due.of).unwrap_or(0);
+            if !is_usable && tries < tries_max {
+                self.failures.lock().insert(due.of.clone(), tries);
                 break;
             }
 
