@@ -80,6 +80,26 @@ async fn prompts_stay_modest_until_the_operator_raises_the_context_size() {
 }
 
 #[tokio::test]
+async fn on_v1_a_long_system_message_gets_more_room_but_a_long_line_does_not() {
+    let chat = with_large_model("", |world| world).await;
+    let ann = Signed::up(&chat.api, "ann").await;
+    let long = "It takes timber, rope and patience. ".repeat(1_500);
+    let ask = async |system: &str, line: &str| {
+        let messages =
+            json!([{"role": "system", "content": system}, {"role": "user", "content": line}]);
+        let model = format!("{}/tony-stark", chat.scratch.world.name);
+        let body = json!({"model": model, "messages": messages});
+        chat.ask(&ann.token, Method::POST, "/v1/chat/completions", body)
+            .await
+    };
+
+    ask(&long, "Hello.").await.expect(200);
+    let refusal = ask("Be brief.", &long).await.expect(400);
+    assert!(text(&refusal["error"]["message"]).contains("llm_context_tokens_max"));
+    assert_eq!(chat.provider.count(), 1);
+}
+
+#[tokio::test]
 async fn a_greeting_starts_no_summary_of_the_past() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;

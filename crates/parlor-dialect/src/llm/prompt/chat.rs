@@ -37,9 +37,12 @@ const NOTE_TOKENS: usize = 180;
 const MEMORY_SHARE: usize = 7;
 const MEMORY_TOKENS_KEPT: usize = 1_500;
 /// By default, memories fill the first prompt of a talk up to this size, and get the same room in later prompts. Beside a
-/// long card they keep the second number of tokens.
+/// long card they keep the second number of tokens, or the third if the person has only said hello.
 const MODEST_FIRST_PROMPT_TOKENS: usize = 3_900;
 const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
+const HELLO_MEMORY_TOKENS_MIN: usize = 300;
+/// A first line of at most this many tokens only says hello.
+const HELLO_TOKENS_MAX: usize = 5;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
@@ -152,7 +155,10 @@ impl<'a> ChatLayout<'a> {
 
         let least = context / HISTORY_SHARE;
         let over = (taken + least).saturating_sub(context);
-        let of_client = self.client.kept_tokens() + self.latest_tokens();
+        // A long message is no reason to grow, but the results of tools are, because a client can't shorten those.
+        let latest = self.client.first_latest()..self.prompt.memory.len();
+        let rounds: usize = latest.map(|index| self.client.round_tokens(index)).sum();
+        let of_client = self.client.kept_tokens() + rounds;
         self.shortfall = (taken + of_client + least).saturating_sub(context);
         if over > 0 {
             let tokens = estimate(&self.texts.persona);
@@ -177,9 +183,20 @@ impl<'a> ChatLayout<'a> {
         if self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none() {
             let fixed = taken.saturating_sub(self.memory_tokens) + cost(&examples);
             let left = MODEST_FIRST_PROMPT_TOKENS.saturating_sub(fixed + self.greeting_tokens());
-            self.memory_tokens_max = left.max(MODEST_MEMORY_TOKENS_MIN);
+            self.memory_tokens_max = left.max(self.modest_memory_tokens_min());
         }
         self.texts.examples = examples;
+    }
+
+    fn modest_memory_tokens_min(&self) -> usize {
+        let lines = self.prompt.memory.iter();
+        let mut heard = lines.filter(|line| line.from != self.prompt.speaker.name);
+        match (heard.next(), heard.next()) {
+            (Some(only), None) if estimate(&only.text) <= HELLO_TOKENS_MAX => {
+                HELLO_MEMORY_TOKENS_MIN
+            }
+            _ => MODEST_MEMORY_TOKENS_MIN,
+        }
     }
 
     /// The tokens of the first line, if it is the character's own.
