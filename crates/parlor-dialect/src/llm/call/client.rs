@@ -20,6 +20,7 @@ use tokio::sync::mpsc;
 const STOPS_MAX: usize = 4;
 const NOT_JSON_HINT: &str =
     "\nYour last reply was not JSON. Reply with the JSON and nothing else.\n";
+const BROKEN_CALL_HINT: &str = "\nYour last reply had a tool call in its text that could not be read. Call the tool properly.\n";
 
 impl Call<'_> {
     /// Asks for the answer to `client`. Apart from old lines, nothing that the client sent is dropped from the prompt.
@@ -70,7 +71,8 @@ impl Call<'_> {
         let before = SaidBefore::of(wanted.prompt, wanted.speakers);
         let reader = CallingReader {
             line: SpeechReader::new(wanted, &before),
-            written: WrittenCalls::new(wanted.prompt.actions()),
+            written: WrittenCalls::new(wanted.prompt),
+            is_for_client: wanted.prompt.client().is_some(),
             form,
             has_firm_limit,
             has_line_ended: false,
@@ -115,6 +117,7 @@ fn before_results(request: &mut ModelRequest, correct: impl FnOnce(&mut ModelReq
 struct CallingReader<'a> {
     line: SpeechReader<'a>,
     written: WrittenCalls<'a>,
+    is_for_client: bool,
     form: &'a ReplyForm,
     has_firm_limit: bool,
     has_line_ended: bool,
@@ -135,16 +138,26 @@ impl ReplyReader for CallingReader<'_> {
     }
 
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
-        let split = self
-            .written
-            .split(&reply.text)
-            .map(|(speech, calls)| Completion {
-                text: speech.to_owned(),
-                calls: [reply.calls.clone(), calls].concat(),
-                // The limit has ended the call, and not the speech before it.
-                is_cut: false,
-                ..reply.clone()
-            });
+        let mut split = self.written.split(&reply.text);
+        let mut is_cut = false;
+        // An action that can't be read goes back to the model as a failed call, but a client must never get one.
+        if let Some((_, calls)) = split.as_mut().filter(|_| self.is_for_client)
+            && !calls.iter().all(|call| self.written.is_whole(call))
+        {
+            is_cut = reply.is_cut && self.has_firm_limit;
+            if !is_cut && self.line.send_back(BROKEN_CALL_HINT) {
+                return Err("wrote a tool call that can't be read".to_owned());
+            }
+            calls.clear();
+        }
+
+        let split = split.map(|(speech, calls)| Completion {
+            text: speech.to_owned(),
+            calls: [reply.calls.clone(), calls].concat(),
+            // Otherwise the limit has ended the call, and not the speech before it.
+            is_cut,
+            ..reply.clone()
+        });
         let reply = split.as_ref().unwrap_or(reply);
 
         let line = self.line.read(reply);

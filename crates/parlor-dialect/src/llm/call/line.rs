@@ -54,6 +54,20 @@ impl<'a> SpeechReader<'a> {
         }
     }
 
+    /// Discards the reply, so that the model is asked again with this hint. Returns false, and does nothing, if it has
+    /// already been asked again or part of the reply has been shown.
+    pub(super) fn send_back(&mut self, hint: &str) -> bool {
+        let is_shown = self
+            .draft
+            .as_ref()
+            .is_some_and(|draft| draft.seen().is_some());
+        if is_shown || self.hint.is_some() {
+            return false;
+        }
+        self.hint = Some(hint.to_owned());
+        true
+    }
+
     /// Returns the sink for the reply in progress.
     pub(super) fn sink(&mut self) -> Option<&mut dyn ReplySink> {
         Some(self.draft.as_mut()?)

@@ -2,15 +2,16 @@
 //! be spoken.
 
 use crate::llm::clean::without_reasoning;
+use parlor_model::Prompt;
 use parlor_model::client::ToolCall;
-use parlor_model::plot::WorldAction;
 use regex::Regex;
 use serde_json::{Map, Value};
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 /// Text that begins like this is always a call.
-const MARKERS: [&str; 13] = [
+const MARKERS: [&str; 14] = [
     "<tool",
+    "<start_function",
     "<function",
     "<invoke",
     "<|tool",
@@ -26,6 +27,27 @@ const MARKERS: [&str; 13] = [
 ];
 /// Text that begins like this is a call only if it goes on like one.
 const BRACKETS: [&str; 3] = ["{", "[", "```"];
+/// A call may also begin with the name of its tool, between one of these pairs of texts.
+const AROUND_NAME: [(&str, &str); 18] = [
+    ("", "("),
+    ("", "{\""),
+    ("", " {\""),
+    ("", ": {\""),
+    ("*", "("),
+    ("**", "("),
+    ("`", "("),
+    ("<", ">"),
+    ("<", " "),
+    ("<", "/"),
+    ("call:", ""),
+    ("Action: ", ""),
+    ("Tool: ", ""),
+    ("Tool call: ", ""),
+    ("Function: ", ""),
+    ("Function call: ", ""),
+    ("Calling tool ", ""),
+    ("Calling function ", ""),
+];
 /// This much of a text shows whether it is a call.
 const BEGINNING_BYTES: usize = 200;
 const NAME_KEYS: [&str; 4] = ["name", "function", "tool", "action"];
@@ -33,7 +55,8 @@ const ARGUMENT_KEYS: [&str; 4] = ["arguments", "parameters", "args", "input"];
 
 /// The name of the called tool in Python's notation, or in one of the XML notations.
 static CALLED_NAME: LazyLock<Regex> = LazyLock::new(|| {
-    let pattern = r#"(?x) (?: <function= | <invoke\ name=" ) ([\w-]+) | ([\w-]+) \("#;
+    let pattern =
+        r#"(?x) (?: <function= | <invoke\ name=" ) ([\w-]+) | ([\w-]+) \( | ^< ([\w-]+) [^<>]* />"#;
     Regex::new(pattern).expect("the pattern is valid")
 });
 
@@ -44,9 +67,15 @@ static NAMED_ARGUMENT: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(pattern).expect("the pattern is valid")
 });
 
-/// Recognises calls of a character's actions. Without actions, it finds none.
+/// An argument in an XML element that is named after its tool, such as `<sell item="pie"/>`.
+static ATTRIBUTE: LazyLock<Regex> =
+    LazyLock::new(|| Regex::new(r#"\s(\w+)=("[^"]*")"#).expect("the pattern is valid"));
+
+/// Recognises calls of a character's actions, or of a client's tools. Without either, it finds none.
 pub(super) struct WrittenCalls<'a> {
-    actions: &'a [Arc<WorldAction>],
+    names: Vec<&'a str>,
+    /// A client's answers may well contain code and JSON, so only unmistakable calls count there.
+    is_for_client: bool,
     /// Everything that a call may begin with.
     openers: Vec<String>,
     /// The end of the streamed text, from where a call may begin.
@@ -54,38 +83,56 @@ pub(super) struct WrittenCalls<'a> {
 }
 
 impl<'a> WrittenCalls<'a> {
-    pub(super) fn new(actions: &'a [Arc<WorldAction>]) -> Self {
-        let by_name = actions
-            .iter()
-            .flat_map(|action| ["(", "{\"", " {\""].map(|next| format!("{}{next}", action.name)));
-        let general = MARKERS
-            .iter()
-            .chain(&BRACKETS)
-            .filter(|_| !actions.is_empty());
-        Self {
-            actions,
-            openers: by_name
-                .chain(general.map(|text| (*text).to_owned()))
+    pub(super) fn new(prompt: &'a Prompt) -> Self {
+        let client = prompt.client().map(|client| &client.form);
+        let names: Vec<_> = match client {
+            Some(form) if form.may_call() => {
+                form.tools.iter().map(|tool| tool.name.as_str()).collect()
+            }
+            Some(_) => Vec::new(),
+            None => prompt
+                .actions()
+                .iter()
+                .map(|action| action.name.as_str())
                 .collect(),
+        };
+
+        let general = MARKERS.iter().chain(&BRACKETS);
+        let mut openers: Vec<_> = general.map(|text| (*text).to_owned()).collect();
+        for name in names.iter().filter(|_| client.is_none()) {
+            openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
+        }
+        Self {
+            names,
+            is_for_client: client.is_some(),
+            openers,
             held: String::new(),
         }
     }
 
     pub(super) fn is_watching(&self) -> bool {
-        !self.actions.is_empty()
+        !self.names.is_empty()
+    }
+
+    /// True if the call names a known tool, and its arguments could be read.
+    pub(super) fn is_whole(&self, call: &ToolCall) -> bool {
+        self.names.contains(&call.name.as_str())
+            && serde_json::from_str::<Map<_, _>>(&call.arguments).is_ok()
     }
 
     pub(super) fn restart(&mut self) {
         self.held.clear();
     }
 
-    /// Takes the next piece of a streamed reply, and returns the text that is now certain to be no call. Once a call may
-    /// have begun, the rest waits until the reply is complete.
+    /// Takes the next piece of a streamed reply, and returns the text that is now certain to be no call. Once a call has
+    /// begun, the rest waits until the reply is complete.
     pub(super) fn release(&mut self, piece: &str) -> String {
         self.held.push_str(piece);
         let may_open = |rest: &str| {
             let mut openers = self.openers.iter();
+            let is_undecided = rest.len() < BEGINNING_BYTES;
             openers.any(|opener| rest.starts_with(opener) || opener.starts_with(rest))
+                && (is_undecided || self.begins_call(rest))
         };
         let mut starts = self.held.char_indices().map(|(at, _)| at);
         let end = starts.find(|at| may_open(&self.held[*at..]));
@@ -95,7 +142,7 @@ impl<'a> WrittenCalls<'a> {
     /// Splits a complete reply into its speech and its calls, or returns `None` if it has no call. A call that can't be
     /// read is returned with invalid arguments, so that it is sent back to the model.
     pub(super) fn split<'t>(&self, reply: &'t str) -> Option<(&'t str, Vec<ToolCall>)> {
-        let first_action = self.actions.first()?;
+        let first_name = self.names.first()?;
 
         // Reasoning may mention calls that the model doesn't make.
         let answer = without_reasoning(reply);
@@ -107,11 +154,15 @@ impl<'a> WrittenCalls<'a> {
         let mut starts = reply[from..].char_indices().map(|(at, _)| from + at);
         let start = starts.find(|at| {
             // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
-            self.is_call(&reply[*at..])
+            self.begins_call(&reply[*at..])
                 && (!answer.is_empty() || answer_would_follow(&reply[..*at]))
         })?;
 
         let (speech, written) = reply.split_at(start);
+        if self.is_for_client && is_followed_by_prose(written) {
+            return None;
+        }
+
         let mut calls = self.calls_in_json(written);
         if calls.is_empty() {
             // Arguments are read only for an action that is really called. Otherwise a call of a tool that the model has
@@ -119,7 +170,7 @@ impl<'a> WrittenCalls<'a> {
             let called = self.called_in(written);
             let name = called.or_else(|| self.last_name_in(written));
             calls.push(ToolCall {
-                name: name.unwrap_or(&first_action.name).to_owned(),
+                name: name.unwrap_or(first_name).to_owned(),
                 arguments: called
                     .and_then(|_| named_arguments(written))
                     .unwrap_or_default(),
@@ -129,8 +180,15 @@ impl<'a> WrittenCalls<'a> {
         Some((speech, calls))
     }
 
-    fn is_call(&self, text: &str) -> bool {
+    fn begins_call(&self, text: &str) -> bool {
         let text = &text[..text.floor_char_boundary(BEGINNING_BYTES)];
+        self.is_call(text)
+            && (!self.is_for_client
+                || text.starts_with("<tool_call")
+                || self.last_name_in(text).is_some())
+    }
+
+    fn is_call(&self, text: &str) -> bool {
         let begins = |opener: &str| text.starts_with(opener);
         if !BRACKETS.into_iter().any(begins) {
             // "It has many functions. They all work" is prose.
@@ -154,10 +212,7 @@ impl<'a> WrittenCalls<'a> {
                     return false;
                 };
                 let keys = NAME_KEYS.iter().chain(&ARGUMENT_KEYS).chain(&["type"]);
-                let names = self.actions.iter().map(|action| action.name.as_str());
-                keys.copied()
-                    .chain(names)
-                    .any(|key| object.starts_with(key))
+                keys.chain(&self.names).any(|key| object.starts_with(key))
             }
             None => !inside.starts_with("```") && self.is_call(inside),
         }
@@ -192,7 +247,7 @@ impl<'a> WrittenCalls<'a> {
         for (key, inner) in value.as_object().into_iter().flatten() {
             match inner.as_array() {
                 Some(list) => list.iter().for_each(|item| self.add_calls(item, calls)),
-                None if self.actions.iter().any(|action| action.name == *key) => {
+                None if self.names.contains(&key.as_str()) => {
                     calls.push(call(key, inner));
                 }
                 None => self.add_calls(inner, calls),
@@ -205,15 +260,24 @@ impl<'a> WrittenCalls<'a> {
         let text = text.replace("print(", "");
         let called = CALLED_NAME.captures(&text)?;
         let called = called.iter().skip(1).flatten().next()?.as_str();
-        let mut names = self.actions.iter().map(|action| action.name.as_str());
-        names.find(|name| *name == called)
+        self.names.iter().copied().find(|name| *name == called)
     }
 
     fn last_name_in(&self, text: &str) -> Option<&'a str> {
-        let names = || self.actions.iter().map(|action| action.name.as_str());
         let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
-        words.find_map(|word| names().find(|name| *name == word))
+        words.find_map(|word| self.names.iter().copied().find(|name| *name == word))
     }
+}
+
+/// True if words follow the end of a call. The text is then an example within an explanation.
+fn is_followed_by_prose(written: &str) -> bool {
+    let Some(start) = written.find('{') else {
+        return false;
+    };
+    let mut values = serde_json::Deserializer::from_str(&written[start..]).into_iter::<Value>();
+    let is_complete = matches!(values.next(), Some(Ok(_)));
+    let after = written.rsplit(['}', '>']).next().unwrap_or_default();
+    is_complete && !written.starts_with('<') && after.contains(char::is_alphabetic)
 }
 
 /// Whether the word after this part of a reply would be the first word of the answer.
@@ -236,13 +300,20 @@ fn call(name: &str, arguments: &Value) -> ToolCall {
 /// if there are several.
 fn named_arguments(text: &str) -> Option<String> {
     let in_python = text.replace("print(", "").matches('(').count();
-    let in_xml = text.matches("</function>").count() + text.matches("</invoke>").count();
+    let in_xml = text.matches("</function>").count()
+        + text.matches("</invoke>").count()
+        + text.matches("/>").count();
     let is_one_call = in_xml == 1 || in_xml == 0 && in_python == 1 && text.contains(')');
     if !is_one_call || text.contains('{') {
         return None;
     }
 
-    let arguments = NAMED_ARGUMENT.captures_iter(text).filter_map(|found| {
+    let pattern = if text.contains("/>") {
+        &ATTRIBUTE
+    } else {
+        &NAMED_ARGUMENT
+    };
+    let arguments = pattern.captures_iter(text).filter_map(|found| {
         let mut parts = found.iter().skip(1).flatten();
         let (name, written) = (parts.next()?.as_str(), parts.next()?.as_str().trim());
         let value = match written {

@@ -7,6 +7,7 @@ use parlor_dialect::llm::Provider;
 use parlor_dialect::registry;
 use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
 use parlor_model::Prompt;
+use parlor_model::client::{ClientParts, OfferedTool};
 use parlor_model::prompt::PromptPlot;
 use parlor_ports::dialect::Dialect;
 use serde_json::json;
@@ -60,6 +61,21 @@ impl Shop {
             dialect: dialects["voice"].clone(),
             prompt,
         }
+    }
+
+    /// The same shop on `/v1`, where `sell` is a tool of the client.
+    async fn of_client() -> Self {
+        let mut shop = Self::open().await;
+        let mut client = ClientParts::default();
+        client.form.tools.push(OfferedTool {
+            name: "sell".to_owned(),
+            description: None,
+            parameters: None,
+            strict: None,
+        });
+        shop.prompt.plot = None;
+        shop.prompt.chat.get_or_insert_default().client = Some(Arc::new(client));
+        shop
     }
 
     /// Returns the line and its calls. Checks that what was streamed is the beginning of that line.
@@ -118,6 +134,15 @@ async fn a_tool_call_written_as_text_becomes_an_action() {
         r#"{"sell": {"item": "pie"}}"#,
         r#"[sell(item="pie")]"#,
         "sell(item='pie')",
+        "Action: sell\nAction Input: {\"item\": \"pie\"}",
+        r#"<sell item="pie"/>"#,
+        r#"<sell>{"item":"pie"}</sell>"#,
+        r#"[sell: {"item":"pie"}]"#,
+        r#"[Calling tool sell with arguments {"item":"pie"}]"#,
+        r#"*sell(item="pie")*"#,
+        r#"**sell(item="pie")**"#,
+        r#"`sell(item="pie")`"#,
+        r#"Tool call: sell(item="pie")"#,
         "```tool_code\nprint(default_api.sell(item=\"pie\"))\n```",
     ] {
         shop.provider
@@ -140,6 +165,7 @@ async fn a_malformed_or_unknown_tool_call_is_sent_back_to_the_model() {
         r#"{"name": "sell", "parameters": {"item": "p"#,
         r#"{"name": "se"#,
         "<tool_call>sell the pie",
+        "<start_function_call>call:sell{item:<escape>pie<escape>}<end_function_call>",
         "print(default_api.sell(item=",
         r#"{"name": "steal", "arguments": {}}"#,
         r#"print(default_api.steal(item="lantern"))"#,
@@ -169,6 +195,37 @@ async fn ordinary_brackets_and_calls_in_reasoning_are_not_actions() {
     ] {
         shop.provider
             .reply_with(move |_| format!("{thought}{said}"));
+        assert_eq!(shop.answer().await, (said.to_owned(), Vec::new()));
+    }
+}
+
+#[tokio::test]
+async fn a_written_call_of_a_clients_tool_is_taken_or_sent_back() {
+    const WHOLE: &str =
+        r#"Two coins. <tool_call>{"name": "sell", "arguments": {"item": "pie"}}</tool_call>"#;
+    let shop = Shop::of_client().await;
+    for first in [
+        WHOLE,
+        r#"{"name": "sell", "arguments": {"it"#,
+        r#"<tool_call>{"name": "steal"}</tool_call>"#,
+    ] {
+        shop.provider.reply_with(move |asked| {
+            let is_sent_back = asked.user.contains("could not be read");
+            if is_sent_back { WHOLE } else { first }.to_owned()
+        });
+        assert_eq!(shop.answer().await, sold(), "{first}");
+    }
+}
+
+#[tokio::test]
+async fn json_and_code_in_an_answer_to_a_client_are_not_calls() {
+    let shop = Shop::of_client().await;
+    for said in [
+        r#"Put this in the file: {"name": "bakery", "version": "1.0"}"#,
+        r#"A call looks like {"name": "sell", "arguments": {"item": "pie"}} in that API."#,
+        "You can use sell(item) for that.",
+    ] {
+        shop.provider.reply_with(move |_| said.to_owned());
         assert_eq!(shop.answer().await, (said.to_owned(), Vec::new()));
     }
 }
