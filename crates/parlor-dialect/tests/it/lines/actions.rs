@@ -231,16 +231,19 @@ async fn json_and_code_in_an_answer_to_a_client_are_not_calls() {
 }
 
 #[tokio::test]
-async fn one_rejected_call_does_not_change_later_answers() {
+async fn rejected_calls_do_not_change_later_answers() {
     let shop = Shop::open().await;
     shop.sells_by_json();
     let error =
         json!({"error": {"code": "tool_use_failed", "message": "Failed to call a function."}});
-    shop.provider.fail_next([Some(Fault::Says(400, error))]);
-    assert_eq!(shop.answer().await, sold());
+    for _ in 0..3 {
+        shop.provider
+            .fail_next([Some(Fault::Says(400, error.clone()))]);
+        assert_eq!(shop.answer().await, sold());
+    }
 
     shop.answer().await;
-    assert_eq!(shop.tools_offered(0), [true, false, false, true]);
+    assert_eq!(shop.tools_offered(6), [true, false, false, true]);
 }
 
 #[tokio::test]
