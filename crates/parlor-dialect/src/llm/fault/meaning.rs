@@ -24,6 +24,7 @@ const SIGNS: [Signs; 8] = [
         codes: &[
             "insufficient_quota",
             "billing_error",
+            "BILLING_DISABLED",
             "billing_hard_limit_reached",
             "billing_not_active",
             "blocked_api_access",
@@ -37,6 +38,8 @@ const SIGNS: [Signs; 8] = [
             "token_limit_exceeded",
         ],
         phrases: &[
+            "billing to be enabled",
+            "billing is disabled",
             "credit balance",
             "credit limit",
             "api usage limits",
