@@ -10,6 +10,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_dialect::llm::ProviderKeys;
+use parlor_gateway::auth::SignUp;
 use parlor_model::World;
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_server::config::{Config, redact};
@@ -139,13 +140,15 @@ fn banner(
         "  seed       {seed}   (the same dice again: --seed {seed})"
     ))?;
     say(&format!("  next       {}", starts.in_words(world)))?;
-    say(&first_request(world, address))?;
+    say(&first_request(world, address, parts.settings.sign_up))?;
     say("")
 }
 
 /// The request that the banner suggests.
-fn first_request(world: &World, address: SocketAddr) -> String {
-    if world.has_chat() {
+fn first_request(world: &World, address: SocketAddr, sign_up: SignUp) -> String {
+    if world.has_chat() && sign_up != SignUp::Open {
+        "  sign up    parlor account create NAME".to_owned()
+    } else if world.has_chat() {
         let person = r#"{"username":"ann","name":"Ann","password":"(8 characters or more)"}"#;
         format!(
             "  sign up    curl -X POST http://{address}/register -H 'content-type: application/json' \\\n               -d '{person}'"
