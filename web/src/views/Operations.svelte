@@ -1,7 +1,7 @@
 <script lang="ts">
   import { describe } from '../lib/api/client';
   import { OperationsState } from '../lib/operations/operations.svelte';
-  import { count, perSecond, plural } from '../lib/format';
+  import { count, names, perSecond, plural } from '../lib/format';
   import { heading } from '../lib/heading';
   import { router } from '../lib/router.svelte';
   import { worlds } from '../lib/worlds.svelte';
@@ -21,6 +21,9 @@
   });
   $effect(() => desk.narrow(router.query.get('world') ?? '', router.query.get('inbox') ?? ''));
 
+  /** The titles of the worlds that the viewer may not enter. */
+  const hidden = $derived(worlds.all?.filter((world) => !desk.worlds.includes(world)).map(({ title }) => title) ?? []);
+  const isAllHidden = $derived(hidden.length > 0 && desk.worlds.length === 0);
   const stats = $derived(desk.stats);
   const figures = $derived(
     stats === null
@@ -48,10 +51,16 @@
       <div><dd class="figure">{value}</dd><dt class="soft">{name}</dt></div>
     {/each}
   </dl>
+  {#if hidden.length > 0}
+    <p class="soft">
+      Only administrators see the inboxes and dead letters of {names(hidden)}. Create one on the server with
+      <code>parlor account create NAME --admin</code>, and sign in.
+    </p>
+  {/if}
   <Faults mayOperate={desk.worlds.some(({ mayOperate }) => mayOperate)} />
-  <Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />
+  {#if !isAllHidden}<Inboxes list={desk.inboxes} more={desk.more} history={desk.history} error={desk.errors.inboxes} />{/if}
   <Roles list={desk.roles} error={desk.errors.roles} onset={(id, action) => desk.setRole(id, action).catch((e) => Promise.reject(new Error(describe(e))))} />
-  <DeadLetters worlds={desk.worlds} />
+  {#if !isAllHidden}<DeadLetters worlds={desk.worlds} />{/if}
   <Storage />
   <Usage />
 </div>
