@@ -152,9 +152,12 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await checkSizes(page, 'model-bad-key');
   await trouble.getByRole('button', { name: 'Change the model' }).click();
 
-  await page.getByLabel('Context size').fill('4000');
-  await page.getByLabel('Calls per day').fill('50');
+  await page.getByLabel('Context size').fill('4k');
   await press(page, 'Save the limits');
+  await page.getByRole('alert').filter({ hasText: 'enter a whole number from 1,024' }).waitFor();
+  await page.getByLabel('Context size').fill('4.000');
+  await page.getByLabel('Calls per day').fill('50');
+  await page.getByLabel('Calls per day').blur();
   await page.getByText('at most 4,000').waitFor();
   await checkSizes(page, 'model-limits');
   await page.getByLabel('Context size').fill('');

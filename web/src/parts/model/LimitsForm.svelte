@@ -1,68 +1,88 @@
 <script lang="ts">
+  import { decimalOf, wholeNumberOf } from '../../lib/model/limits';
   import { type LimitState, type LimitValues, modelRequests, reasonOf } from '../../lib/model/requests';
 
-  /** The server's limits for the size and cost of answers. */
+  /** The server's limits for the size and cost of answers. A field is saved as soon as it is left, so that none is lost. */
   let { onsaved }: { onsaved: () => void } = $props();
 
-  const DAILY_MAX = Number.MAX_SAFE_INTEGER;
+  const DAILY_MAX = 1_000_000_000_000;
   const FIELDS = [
-    { name: 'contextTokensMax', setting: 'llm_context_tokens_max', label: 'Context size, in tokens', usual: 'Up to 8,192', min: 1_024, max: 1_000_000, step: 1 },
-    { name: 'replyTokensMax', setting: 'llm_reply_tokens_max', label: 'Answer length, in tokens', usual: '1,024', min: 16, max: 65_536, step: 1 },
-    { name: 'callsPerDayMax', setting: 'llm_calls_per_day_max', label: 'Calls per day', usual: 'No limit', min: 0, max: DAILY_MAX, step: 1 },
-    { name: 'tokensPerDayMax', setting: 'llm_tokens_per_day_max', label: 'Tokens per day', usual: 'No limit', min: 0, max: DAILY_MAX, step: 1 },
-    { name: 'temperature', setting: 'llm_temperature', label: 'Temperature', usual: 'The model’s own', min: 0, max: 2, step: 'any' },
+    { name: 'contextTokensMax', setting: 'llm_context_tokens_max', label: 'Context size, in tokens', usual: 'Up to 8,192', min: 1_024, max: 1_000_000, read: wholeNumberOf },
+    { name: 'replyTokensMax', setting: 'llm_reply_tokens_max', label: 'Answer length, in tokens', usual: '1,024', min: 16, max: 65_536, read: wholeNumberOf },
+    { name: 'callsPerDayMax', setting: 'llm_calls_per_day_max', label: 'Calls per day', usual: 'No limit', min: 0, max: DAILY_MAX, read: wholeNumberOf },
+    { name: 'tokensPerDayMax', setting: 'llm_tokens_per_day_max', label: 'Tokens per day', usual: 'No limit', min: 0, max: DAILY_MAX, read: wholeNumberOf },
+    { name: 'temperature', setting: 'llm_temperature', label: 'Temperature', usual: 'The model’s own', min: 0, max: 2, read: decimalOf },
   ] as const;
 
   let limits = $state.raw<LimitState | null>(null);
-  let values = $state<LimitValues>({});
-  let isSaving = $state(false);
+  const texts = $state<Record<string, string>>({});
   let outcome = $state('');
   let failure = $state<string | null>(null);
+  /** Requests are sent one after the other, so that the latest values win. */
+  let saving = Promise.resolve();
 
   function show(found: LimitState): void {
+    for (const { name } of FIELDS) texts[name] = String(found.values[name] ?? '');
     limits = found;
-    values = { ...found.values };
   }
 
   modelRequests.limits().then(show, (error) => (failure = reasonOf(error)));
 
-  async function save(event: SubmitEvent): Promise<void> {
-    event.preventDefault();
-    if (isSaving) return;
-    isSaving = true;
+  /** Returns the values of the fields, or else a sentence about the first one that is wrong. */
+  function typedValues(): LimitValues | string {
+    const values: LimitValues = {};
+    for (const { name, label, min, max, read } of FIELDS) {
+      const text = texts[name]?.trim() ?? '';
+      const value = text === '' ? null : read(text);
+      if (value !== null && !(value >= min && value <= max)) {
+        const kind = read === wholeNumberOf ? 'a whole number' : 'a number';
+        return `${label}: enter ${kind} from ${min.toLocaleString('en')} to ${max.toLocaleString('en')}. The limits were not saved.`;
+      }
+      values[name] = value;
+    }
+    return values;
+  }
+
+  async function send(): Promise<void> {
+    const values = typedValues();
     outcome = '';
-    failure = null;
+    failure = typeof values === 'string' ? values : null;
+    if (typeof values === 'string') return;
     try {
-      show(await modelRequests.changeLimits(values));
+      limits = await modelRequests.changeLimits(values);
       outcome = 'Saved. The limits apply from the next answer on.';
       onsaved();
     } catch (error) {
       failure = reasonOf(error);
-    } finally {
-      isSaving = false;
     }
+  }
+
+  function save(event: Event): void {
+    event.preventDefault();
+    saving = saving.then(send);
   }
 </script>
 
-<form aria-labelledby="model-limits" onsubmit={save} oninput={() => (outcome = '')}>
+<form aria-labelledby="model-limits" onsubmit={save} onchange={save} oninput={() => (outcome = '')}>
   <h3 id="model-limits">Size and cost</h3>
   {#if limits}
     <div class="fields">
-      {#each FIELDS as { name, setting, label, usual, min, max, step } (name)}
+      {#each FIELDS as { name, setting, label, usual, read } (name)}
         {@const source = limits.fixed[setting]}
         <div>
           <label class="label" for="limit-{name}">{label}</label>
-          <input id="limit-{name}" class="field" type="number" {min} {max} {step} placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source && `limit-${name}-source`} bind:value={values[name]} />
+          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source && `limit-${name}-source`} bind:value={texts[name]} />
           {#if source}<p id="limit-{name}-source" class="soft hint">Set by {source}, so change it there.</p>{/if}
         </div>
       {/each}
     </div>
     <p class="soft hint">
-      An empty field has the default. The daily limits are for all worlds together, and a day begins at midnight UTC.
-      Summaries may use a tenth more.
+      An empty field has the default. If you enter a context size, memories may fill all of it, even in a new talk.
+      The daily limits are for all worlds together, from midnight UTC. Summaries may use an extra tenth, and embeddings
+      have a separate allowance of the same size as the limit.
     </p>
     {#if limits.canChange}
-      <div class="ways"><button type="submit" class="button">{isSaving ? 'Saving …' : 'Save the limits'}</button></div>
+      <div class="ways"><button type="submit" class="button">Save the limits</button></div>
     {:else}
       <p class="soft hint">On this server, change them in parlor.toml and start it again.</p>
     {/if}
