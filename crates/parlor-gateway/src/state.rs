@@ -222,9 +222,11 @@ impl AppState {
         let world = self.worlds.get(&conversation.world).ok_or_else(unknown)?;
         let may_look = match (conversation.kind, viewer.account()) {
             // Only companions talk in groups.
-            (ConversationKind::Group, Some(account)) => {
-                self.store.talk(AccountId(account), id).await?.is_some()
-            }
+            (ConversationKind::Group, Some(account)) => self
+                .store
+                .owned_conversation(AccountId(account), id)
+                .await?
+                .is_some(),
             (ConversationKind::Group, None) => false,
             _ => viewer.may_enter(&world),
         };

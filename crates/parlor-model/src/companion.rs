@@ -181,12 +181,12 @@ impl Tie {
 }
 
 /// Maximum number of conversations that companions remember.
-pub const PAST_TALKS_MAX: usize = 16;
+pub const PAST_CONVERSATIONS_MAX: usize = 16;
 
 /// A conversation that companions of one person remember.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct PastTalk {
-    /// What it was about: [`PastTalk::topic_number`].
+pub struct PastConversation {
+    /// What it was about: [`PastConversation::topic_number`].
     pub topic: u32,
     /// The day it took place, in days since the start of 1970.
     pub day: u16,
@@ -194,7 +194,7 @@ pub struct PastTalk {
     pub who: Vec<u8>,
 }
 
-impl PastTalk {
+impl PastConversation {
     /// A hash (FNV-1a) that identifies a topic.
     pub fn topic_number(topic: &str) -> u32 {
         crate::text::fnv1a(topic)
@@ -205,34 +205,34 @@ impl PastTalk {
         u16::try_from(at.timestamp() / 86_400).unwrap_or(0)
     }
 
-    /// Encodes talks for the store: topic, day, number of participants, then the participants.
-    pub fn to_bytes(talks: &[Self]) -> Vec<u8> {
+    /// Encodes conversations for the store: topic, day, number of participants, then the participants.
+    pub fn to_bytes(conversations: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
-        for talk in talks {
-            let who = &talk.who[..talk.who.len().min(u8::MAX.into())];
-            bytes.extend(talk.topic.to_be_bytes());
-            bytes.extend(talk.day.to_be_bytes());
+        for conversation in conversations {
+            let who = &conversation.who[..conversation.who.len().min(u8::MAX.into())];
+            bytes.extend(conversation.topic.to_be_bytes());
+            bytes.extend(conversation.day.to_be_bytes());
             bytes.extend(u8::try_from(who.len()));
             bytes.extend(who);
         }
         bytes
     }
 
-    /// Decodes the output of [`PastTalk::to_bytes`], ignoring an incomplete last record.
+    /// Decodes the output of [`PastConversation::to_bytes`], ignoring an incomplete last record.
     pub fn from_bytes(mut bytes: &[u8]) -> Vec<Self> {
-        let mut talks = Vec::new();
+        let mut conversations = Vec::new();
         while let Some(([a, b, c, d, e, f, count], rest)) = bytes.split_first_chunk::<7>() {
             let Some((who, rest)) = rest.split_at_checked((*count).into()) else {
                 break;
             };
-            talks.push(Self {
+            conversations.push(Self {
                 topic: u32::from_be_bytes([*a, *b, *c, *d]),
                 day: u16::from_be_bytes([*e, *f]),
                 who: who.to_vec(),
             });
             bytes = rest;
         }
-        talks
+        conversations
     }
 }
 
@@ -246,8 +246,8 @@ pub struct Household {
     pub companions: Vec<Companion>,
     /// Their relationships; pairs that have not talked have no entry.
     pub ties: Vec<Tie>,
-    /// What they talked about lately, oldest first; at most [`PAST_TALKS_MAX`].
-    pub talks: Vec<PastTalk>,
+    /// What they talked about lately, oldest first; at most [`PAST_CONVERSATIONS_MAX`].
+    pub past_conversations: Vec<PastConversation>,
 }
 
 impl Household {
@@ -261,22 +261,22 @@ impl Household {
 
     /// True if the two talked about `topic` on a recent day before the day of `now`.
     pub fn talked_about(&self, topic: &str, one: u8, other: u8, now: DateTime<Utc>) -> bool {
-        let topic = PastTalk::topic_number(topic);
-        let today = PastTalk::day_of(now);
+        let topic = PastConversation::topic_number(topic);
+        let today = PastConversation::day_of(now);
         let days = today.saturating_sub(REMEMBERED_DAYS)..today;
-        self.talks.iter().any(|talk| {
-            talk.topic == topic
-                && days.contains(&talk.day)
-                && talk.who.contains(&one)
-                && talk.who.contains(&other)
+        self.past_conversations.iter().any(|conversation| {
+            conversation.topic == topic
+                && days.contains(&conversation.day)
+                && conversation.who.contains(&one)
+                && conversation.who.contains(&other)
         })
     }
 
-    /// The remembered conversations after adding `talk`.
-    pub fn remember(&self, talk: PastTalk) -> Vec<PastTalk> {
-        let old = (self.talks.len() + 1).saturating_sub(PAST_TALKS_MAX);
-        let kept = self.talks.iter().skip(old).cloned();
-        kept.chain([talk]).collect()
+    /// The remembered conversations after adding `conversation`.
+    pub fn remember(&self, conversation: PastConversation) -> Vec<PastConversation> {
+        let old = (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
+        let kept = self.past_conversations.iter().skip(old).cloned();
+        kept.chain([conversation]).collect()
     }
 }
 
@@ -284,9 +284,9 @@ impl Household {
 mod tests {
     use super::*;
 
-    fn talk(topic: &str, day: u16, who: &[u8]) -> PastTalk {
-        PastTalk {
-            topic: PastTalk::topic_number(topic),
+    fn conversation(topic: &str, day: u16, who: &[u8]) -> PastConversation {
+        PastConversation {
+            topic: PastConversation::topic_number(topic),
             day,
             who: who.to_vec(),
         }
@@ -300,7 +300,7 @@ mod tests {
             seen_at: None,
             companions: Vec::new(),
             ties: Vec::new(),
-            talks: vec![talk("mud", 100, &[1, 4, 7])],
+            past_conversations: vec![conversation("mud", 100, &[1, 4, 7])],
         };
         assert!(home.talked_about("mud", 7, 1, on(101)));
         assert!(!home.talked_about("mud", 7, 1, on(100)), "that was today");
@@ -310,19 +310,25 @@ mod tests {
 
         let mut home = home;
         for day in 0..40 {
-            home.talks = home.remember(talk("rain", day, &[1, 2]));
+            home.past_conversations = home.remember(conversation("rain", day, &[1, 2]));
         }
-        assert_eq!((home.talks.len(), home.talks[0].day), (PAST_TALKS_MAX, 24));
+        assert_eq!(
+            (
+                home.past_conversations.len(),
+                home.past_conversations[0].day
+            ),
+            (PAST_CONVERSATIONS_MAX, 24)
+        );
     }
 
     proptest::proptest! {
         #[test]
-        fn past_talks_round_trip_through_bytes(talks in proptest::collection::vec((0u32.., 0u16.., proptest::collection::vec(0u8.., 0..6)), 0..20), cut: u8) {
-            let talks: Vec<_> = talks.into_iter().map(|(topic, day, who)| PastTalk { topic, day, who }).collect();
-            let bytes = PastTalk::to_bytes(&talks);
-            proptest::prop_assert_eq!(PastTalk::from_bytes(&bytes), talks.clone());
+        fn past_conversations_round_trip_through_bytes(conversations in proptest::collection::vec((0u32.., 0u16.., proptest::collection::vec(0u8.., 0..6)), 0..20), cut: u8) {
+            let conversations: Vec<_> = conversations.into_iter().map(|(topic, day, who)| PastConversation { topic, day, who }).collect();
+            let bytes = PastConversation::to_bytes(&conversations);
+            proptest::prop_assert_eq!(PastConversation::from_bytes(&bytes), conversations.clone());
             let part = &bytes[..bytes.len() - bytes.len().min(cut.into())];
-            proptest::prop_assert!(talks.starts_with(&PastTalk::from_bytes(part)));
+            proptest::prop_assert!(conversations.starts_with(&PastConversation::from_bytes(part)));
         }
     }
 

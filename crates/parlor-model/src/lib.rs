@@ -67,7 +67,7 @@ pub use care::LineCare;
 pub use chat_task::ChatTask;
 pub use clock::{Clock, ManualClock, SystemClock};
 pub use companion::{
-    Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastTalk, Tie,
+    Activity, Companion, Difficulty, Household, Mood, NewCompanion, PastConversation, Tie,
 };
 pub use conversation::{
     Conversation, ConversationKind, ConversationStatus, Message, MessageKind, SpeakerRole,

@@ -10,9 +10,9 @@
 mod runs;
 
 pub use self::runs::{
-    BatchResult, BulkLine, BulkOutcome, BulkTalk, ClaimedBatch, CompanionChange, Generation,
-    GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus, RunTotals,
-    TopicStore,
+    BatchResult, BulkConversation, BulkLine, BulkOutcome, ClaimedBatch, CompanionChange,
+    Generation, GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus,
+    RunTotals, TopicStore,
 };
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};
@@ -32,7 +32,7 @@ pub const UNREAD_MAX: u32 = 100;
 
 /// Somebody who took part in a conversation.
 #[derive(Debug, Clone, PartialEq)]
-pub struct TalkParticipant {
+pub struct ConversationParticipant {
     /// The companion's id; it may have run away since.
     pub companion: Uuid,
     /// The character that it is a copy of.
@@ -46,7 +46,7 @@ pub struct TalkParticipant {
 
 /// The details of a conversation among companions, apart from its lines.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TalkDetails {
+pub struct ConversationDetails {
     /// Where the topic comes from: `topic`, `absence` or `rare_event`.
     pub about: String,
     /// True if they had a conflict.
@@ -55,8 +55,8 @@ pub struct TalkDetails {
     pub coins: u32,
 }
 
-impl Default for TalkDetails {
-    /// A talk about a topic, in which nothing else happened.
+impl Default for ConversationDetails {
+    /// A conversation about a topic, in which nothing else happened.
     fn default() -> Self {
         Self {
             about: "topic".to_owned(),
@@ -82,12 +82,12 @@ pub struct Notice {
 
 /// A conversation among companions, as its owner sees it.
 #[derive(Debug, Clone, PartialEq)]
-pub struct TalkRecord {
+pub struct ConversationRecord {
     pub conversation: Conversation,
-    pub details: TalkDetails,
+    pub details: ConversationDetails,
     /// When the owner read it.
     pub read_at: Option<DateTime<Utc>>,
-    pub participants: Vec<TalkParticipant>,
+    pub participants: Vec<ConversationParticipant>,
     pub messages: Vec<Message>,
 }
 
@@ -226,16 +226,20 @@ pub trait Companions: Send + Sync {
     ) -> PortResult<Option<Household>>;
 
     /// Somebody's conversations with all their details, newest first.
-    async fn talks(
+    async fn owned_conversations(
         &self,
         world: &Slug,
         owner: AccountId,
         after: Option<Cursor>,
         limit: u32,
-    ) -> PortResult<Page<TalkRecord>>;
+    ) -> PortResult<Page<ConversationRecord>>;
 
     /// One conversation; `None` when it is not theirs.
-    async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>>;
+    async fn owned_conversation(
+        &self,
+        owner: AccountId,
+        id: ConversationId,
+    ) -> PortResult<Option<ConversationRecord>>;
 
     /// Marks a conversation as read, once; false when it is not theirs.
     async fn mark_read(

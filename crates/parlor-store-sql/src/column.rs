@@ -12,11 +12,11 @@ use parlor_model::world::Topic;
 use parlor_model::{
     AccountId, Activity, ConversationId, ConversationKind, ConversationStatus, Difficulty,
     LatencyBreakdown, LineChanges, LineKey, MessageId, MessageKind, Mood, MoveState, MovedBy, Name,
-    PastTalk, RunId, Slug, SpeakerRole, Tie,
+    PastConversation, RunId, Slug, SpeakerRole, Tie,
 };
 use parlor_ports::accounts::{GrantKind, PasswordHash, PublicKey};
 use parlor_ports::archive::Month;
-use parlor_ports::companions::{RecoveryRecord, TalkDetails};
+use parlor_ports::companions::{ConversationDetails, RecoveryRecord};
 use parlor_ports::keys::KeyDigest;
 use parlor_ports::presence::{DesiredState, RoleReport};
 use parlor_ports::stored_enum::StoredEnum;
@@ -180,9 +180,9 @@ decode_columns! {
     Uuid => |column| column.array().map(Self::from_bytes);
     AccountId, ConversationId, LineKey, MessageId, RunId => |column| Uuid::from_column(column).map(Self);
     Vec<Tie> => |column| Ok(Tie::from_bytes(&column.bytes()?));
-    Vec<PastTalk> => |column| Ok(PastTalk::from_bytes(&column.bytes()?));
+    Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
     CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
     PostedFact, RoomLine, RoomState, Vec<(String, String)> => |column| column.json();
-    LineChanges, TalkDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
+    LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
 }

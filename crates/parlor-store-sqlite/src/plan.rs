@@ -240,7 +240,7 @@ fn conversations_with_a_participant_are_searched_from_the_newest_on() {
 fn companions_are_found_by_their_owner() {
     use crate::companions::runs;
     assert_indexed(
-        &shared("talks::LIST").replace(", seq DESC", ""),
+        &shared("companions::conversations::LIST").replace(", seq DESC", ""),
         "conversations_of_owner (owner=? AND created_at<?)",
     );
     assert_indexed(

@@ -202,10 +202,13 @@ impl<'a> RoomPlanner<'a> {
             return Ok((visible.map(of_cast).collect(), Vec::new()));
         };
         let store = &self.talks.store;
-        let talk = store.talk(self.account, conversation.id).await?;
+        let record = store
+            .owned_conversation(self.account, conversation.id)
+            .await?;
         let took_part = |one: &&Companion| {
-            talk.iter()
-                .flat_map(|talk| &talk.participants)
+            record
+                .iter()
+                .flat_map(|record| &record.participants)
                 .any(|other| other.companion == one.id)
         };
         let (there, others): (Vec<_>, Vec<_>) = companions.iter().partition(took_part);

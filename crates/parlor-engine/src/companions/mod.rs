@@ -2,7 +2,7 @@
 //! thinks, who says what kind of line, and how it changes moods and bonds.
 //!
 //! ```text
-//! household + agenda + dice ──▶ Generator::turn ──▶ HouseholdTurn { talk, changes, runaways, ties }
+//! household + agenda + dice ──▶ Generator::turn ──▶ HouseholdTurn { conversation, changes, runaways, ties }
 //! ```
 //!
 //! A pure function, as [`crate::Engine::decide`] is: the same household, topics, dice and time give the
@@ -17,7 +17,7 @@ mod script;
 mod turn;
 
 pub use agenda::Agenda;
-pub use turn::{About, CompanionUpdate, HouseholdTurn, Participant, PlannedTalk, Skip};
+pub use turn::{About, CompanionUpdate, HouseholdTurn, Participant, PlannedConversation, Skip};
 
 use crate::EngineError;
 use crate::settings;

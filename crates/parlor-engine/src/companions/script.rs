@@ -13,7 +13,7 @@ pub(super) struct ScriptSpeaker {
     pub(super) extraversion: f64,
 }
 
-pub(super) struct TalkScript<'a> {
+pub(super) struct ConversationScript<'a> {
     pub(super) voices: &'a [ScriptSpeaker],
     /// Who says each line.
     pub(super) order: &'a [usize],
@@ -27,7 +27,7 @@ pub(super) struct TalkScript<'a> {
     pub(super) again: &'a dyn Fn(usize, usize) -> bool,
 }
 
-impl TalkScript<'_> {
+impl ConversationScript<'_> {
     pub(super) fn cues(&self, roll: &mut Roll) -> Vec<Cue> {
         let mut cues: Vec<Cue> = Vec::with_capacity(self.order.len());
         for speaker in self.order {

@@ -1,6 +1,6 @@
 //! One person's turn in a run.
 
-use super::script::{ScriptSpeaker, TalkScript};
+use super::script::{ConversationScript, ScriptSpeaker};
 use super::{Agenda, Generator};
 use crate::settings::friendship::Friendship;
 use crate::settings::group::Group;
@@ -8,7 +8,7 @@ use crate::settings::moods::ParticipantMood;
 use crate::settings::opinion::{Side, Traits};
 use crate::settings::tastes::Taste;
 use chrono::{DateTime, Utc};
-use parlor_model::{Activity, Companion, Cue, Dice, Household, Mood, PastTalk, Tie};
+use parlor_model::{Activity, Companion, Cue, Dice, Household, Mood, PastConversation, Tie};
 
 /// The index of extraversion among the traits.
 const EXTRAVERSION: usize = 2;
@@ -19,7 +19,7 @@ const NEUROTICISM: usize = 4;
 #[derive(Debug, Clone, PartialEq)]
 pub struct HouseholdTurn {
     /// The conversation, or why there is none.
-    pub talk: Result<PlannedTalk, Skip>,
+    pub conversation: Result<PlannedConversation, Skip>,
     /// The companions that changed, excluding runaways.
     pub changes: Vec<CompanionUpdate>,
     /// The household indexes of the companions that ran away.
@@ -27,7 +27,7 @@ pub struct HouseholdTurn {
     /// All bonds between the companions, if any has changed.
     pub ties: Option<Vec<Tie>>,
     /// Their recent topics including this one, if the world remembers them and there was a conversation.
-    pub talks: Option<Vec<PastTalk>>,
+    pub past_conversations: Option<Vec<PastConversation>>,
 }
 
 impl HouseholdTurn {
@@ -51,7 +51,7 @@ pub enum Skip {
     /// The rollout has not reached the person.
     NotRolledOut,
     /// The person's new companions have had their first conversation instead of this one.
-    HadFirstTalk,
+    HadFirstConversation,
 }
 
 impl Skip {
@@ -61,14 +61,14 @@ impl Skip {
             Self::Meditating => "meditating",
             Self::NoTopics => "no_topics",
             Self::NotRolledOut => "not_rolled_out",
-            Self::HadFirstTalk => "had_first_talk",
+            Self::HadFirstConversation => "had_first_talk",
         }
     }
 }
 
 /// A conversation before it is put into words.
 #[derive(Debug, Clone, PartialEq)]
-pub struct PlannedTalk {
+pub struct PlannedConversation {
     pub topic: String,
     pub about: About,
     /// The participants, starting with the one who opens.
@@ -141,26 +141,26 @@ impl Generator {
         let mut after: Vec<_> = (0..companions.len()).map(before).collect();
 
         let mut ties = None;
-        let mut talks = None;
-        let talk = self.talk(agenda, household, &free, dice, now);
-        if let Ok((talk, feelings)) = &talk {
-            for (participant, feeling) in talk.participants.iter().zip(feelings) {
+        let mut past_conversations = None;
+        let conversation = self.plan_conversation(agenda, household, &free, dice, now);
+        if let Ok((conversation, feelings)) = &conversation {
+            for (participant, feeling) in conversation.participants.iter().zip(feelings) {
                 after[participant.companion].mood = feeling.mood;
                 after[participant.companion].unhappy_count = feeling.unhappy_count;
             }
-            ties = self.ties_after(household, talk);
-            talks = self.talks_after(household, talk, now);
+            ties = self.ties_after(household, conversation);
+            past_conversations = self.past_conversations_after(household, conversation, now);
         }
 
         self.meditate(&mut after, now);
         let runaways = self.runaways(&after, &free, dice);
         after.retain(|one| *one != before(one.companion) && !runaways.contains(&one.companion));
         HouseholdTurn {
-            talk: talk.map(|(talk, _)| talk),
+            conversation: conversation.map(|(conversation, _)| conversation),
             changes: after,
             runaways,
             ties,
-            talks,
+            past_conversations,
         }
     }
 
@@ -197,14 +197,14 @@ impl Generator {
         free.iter().copied().filter(runs).collect()
     }
 
-    fn talk(
+    fn plan_conversation(
         &self,
         agenda: &Agenda,
         household: &Household,
         free: &[usize],
         dice: Dice,
         now: DateTime<Utc>,
-    ) -> Result<(PlannedTalk, Vec<ParticipantMood>), Skip> {
+    ) -> Result<(PlannedConversation, Vec<ParticipantMood>), Skip> {
         let companions = &household.companions;
         let indexes = self.draw_participants(companions.len(), free, dice)?;
         let size = indexes.len();
@@ -243,7 +243,7 @@ impl Generator {
             let other = taking_part[b].number;
             is_remembered && household.talked_about(subject.text, one, other, now)
         };
-        let cues = TalkScript {
+        let cues = ConversationScript {
             voices: &voices,
             order: &order,
             missing: subject.about == About::Absence,
@@ -261,7 +261,7 @@ impl Generator {
             before: taking_part[at].mood,
             after: feelings[at].mood,
         });
-        let talk = PlannedTalk {
+        let conversation = PlannedConversation {
             topic: subject.text.to_owned(),
             about: subject.about,
             participants: participants.collect(),
@@ -269,7 +269,7 @@ impl Generator {
             conflict,
             coins: subject.coins,
         };
-        Ok((talk, feelings))
+        Ok((conversation, feelings))
     }
 
     /// Draws the participants from the `free` companions, and returns their indexes in the household.
@@ -298,8 +298,8 @@ impl Generator {
         taking_part: &[&Companion],
         dice: Dice,
         now: DateTime<Utc>,
-    ) -> Result<TalkSubject<'a>, Skip> {
-        let mut subject = TalkSubject {
+    ) -> Result<ConversationSubject<'a>, Skip> {
+        let mut subject = ConversationSubject {
             text: "",
             category: None,
             sentiment: 0.0,
@@ -339,7 +339,7 @@ impl Generator {
         household: &Household,
         taking_part: &[&Companion],
         traits: &[Traits],
-        subject: &TalkSubject<'_>,
+        subject: &ConversationSubject<'_>,
         dice: Dice,
     ) -> Vec<f64> {
         let mut roll = dice.roll("opinion");
@@ -389,11 +389,15 @@ impl Generator {
         (0..own.len()).map(swayed).collect()
     }
 
-    fn ties_after(&self, household: &Household, talk: &PlannedTalk) -> Option<Vec<Tie>> {
+    fn ties_after(
+        &self,
+        household: &Household,
+        conversation: &PlannedConversation,
+    ) -> Option<Vec<Tie>> {
         let friendship = self.rules.friendship.as_ref()?;
         let mut ties = household.ties.clone();
-        for (at, one) in talk.participants.iter().enumerate() {
-            for other in &talk.participants[at + 1..] {
+        for (at, one) in conversation.participants.iter().enumerate() {
+            for other in &conversation.participants[at + 1..] {
                 let number = |p: &Participant| household.companions[p.companion].number;
                 let me = number(one);
                 let you = number(other);
@@ -409,24 +413,24 @@ impl Generator {
         (ties != household.ties).then_some(ties)
     }
 
-    fn talks_after(
+    fn past_conversations_after(
         &self,
         household: &Household,
-        talk: &PlannedTalk,
+        conversation: &PlannedConversation,
         now: DateTime<Utc>,
-    ) -> Option<Vec<PastTalk>> {
+    ) -> Option<Vec<PastConversation>> {
         self.rules.friendship.as_ref()?;
-        let people = talk.participants.iter();
+        let people = conversation.participants.iter();
         let number = |p: &Participant| household.companions[p.companion].number;
-        Some(household.remember(PastTalk {
-            topic: PastTalk::topic_number(&talk.topic),
-            day: PastTalk::day_of(now),
+        Some(household.remember(PastConversation {
+            topic: PastConversation::topic_number(&conversation.topic),
+            day: PastConversation::day_of(now),
             who: people.map(number).collect(),
         }))
     }
 }
 
-struct TalkSubject<'a> {
+struct ConversationSubject<'a> {
     text: &'a str,
     category: Option<&'a str>,
     sentiment: f64,

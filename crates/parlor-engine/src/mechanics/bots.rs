@@ -186,7 +186,7 @@ impl Bots {
         busy: &HashMap<Name, u32>,
         roll: &mut Roll,
     ) -> Option<&'a Arc<Character>> {
-        let talks = |one: &Arc<Character>| busy.get(&one.name).copied().unwrap_or(0);
+        let conversations_of = |one: &Arc<Character>| busy.get(&one.name).copied().unwrap_or(0);
         match self.choose {
             Choose::Anybody => roll.pick(others),
             Choose::Free => {
@@ -194,19 +194,25 @@ impl Bots {
                 // hardly anyone in a crowd is free, the next call may succeed.
                 for _ in 0..16 {
                     let one = roll.pick(others)?;
-                    if talks(one) == 0 {
+                    if conversations_of(one) == 0 {
                         return Some(one);
                     }
                 }
                 if others.len() > CROWD {
                     return None;
                 }
-                let free: Vec<_> = others.iter().filter(|one| talks(one) == 0).collect();
+                let free: Vec<_> = others
+                    .iter()
+                    .filter(|one| conversations_of(one) == 0)
+                    .collect();
                 roll.pick(&free).copied()
             }
             Choose::Quietest => {
-                let least = others.iter().map(talks).min()?;
-                let quietest: Vec<_> = others.iter().filter(|one| talks(one) == least).collect();
+                let least = others.iter().map(conversations_of).min()?;
+                let quietest: Vec<_> = others
+                    .iter()
+                    .filter(|one| conversations_of(one) == least)
+                    .collect();
                 roll.pick(&quietest).copied()
             }
         }

@@ -70,7 +70,7 @@ fn household(companions: Vec<Companion>) -> Household {
         seen_at: None,
         companions,
         ties: Vec::new(),
-        talks: Vec::new(),
+        past_conversations: Vec::new(),
     }
 }
 
@@ -130,29 +130,42 @@ fn similar_companions_agree_and_opposite_ones_quarrel() {
     let mut good = 0;
     for event in 0..2_000 {
         let turn = setting.turn(&household, event);
-        let talk = turn.talk.unwrap();
+        let conversation = turn.conversation.unwrap();
         let is_ada = |place: usize| place < 4;
-        let adas = talk
+        let adas = conversation
             .participants
             .iter()
             .filter(|p| is_ada(p.companion))
             .count();
-        let smaller = adas.min(talk.participants.len() - adas);
+        let smaller = adas.min(conversation.participants.len() - adas);
         // Less than three in ten is no conflict yet.
-        assert_eq!(talk.conflict, smaller * 10 >= talk.participants.len() * 3);
-        if talk.conflict {
+        assert_eq!(
+            conversation.conflict,
+            smaller * 10 >= conversation.participants.len() * 3
+        );
+        if conversation.conflict {
             conflicts += 1;
-            assert!(talk.participants.iter().any(|p| p.after == Mood::Unhappy));
+            assert!(
+                conversation
+                    .participants
+                    .iter()
+                    .any(|p| p.after == Mood::Unhappy)
+            );
         } else {
             good += 1;
-            assert!(talk.participants.iter().all(|p| p.after == Mood::Happy));
+            assert!(
+                conversation
+                    .participants
+                    .iter()
+                    .all(|p| p.after == Mood::Happy)
+            );
         }
         let changed = turn
             .changes
             .iter()
             .filter(|c| c.mood != Mood::Neutral)
             .count();
-        let moved = talk
+        let moved = conversation
             .participants
             .iter()
             .filter(|p| p.after != p.before)
@@ -169,9 +182,13 @@ fn conflicts_add_strikes_until_companions_run_away() {
     let mut gone = 0;
     for event in 0..500 {
         let turn = setting.turn(&household, event);
-        let talk = turn.talk.unwrap();
-        if talk.conflict {
-            let mut took_part: Vec<_> = talk.participants.iter().map(|p| p.companion).collect();
+        let conversation = turn.conversation.unwrap();
+        if conversation.conflict {
+            let mut took_part: Vec<_> = conversation
+                .participants
+                .iter()
+                .map(|p| p.companion)
+                .collect();
             took_part.sort_unstable();
             assert_eq!(turn.runaways, took_part, "all of them have a third strike");
             assert!(turn.changes.is_empty(), "who is gone is not changed");
@@ -193,11 +210,11 @@ fn lines_react_to_what_was_said() {
     let setting = Setting::new("");
     let household = adas_and_bos(Mood::Neutral, 0);
     for event in 0..500 {
-        let talk = setting.turn(&household, event).talk.unwrap();
-        let side = |at: usize| talk.participants[at].side;
-        assert_eq!(talk.cues.first().unwrap().act, SpeechAct::Opening);
-        assert_eq!(talk.cues.last().unwrap().act, SpeechAct::Closing);
-        for two in talk.cues.windows(2) {
+        let conversation = setting.turn(&household, event).conversation.unwrap();
+        let side = |at: usize| conversation.participants[at].side;
+        assert_eq!(conversation.cues.first().unwrap().act, SpeechAct::Opening);
+        assert_eq!(conversation.cues.last().unwrap().act, SpeechAct::Closing);
+        for two in conversation.cues.windows(2) {
             let before = two[0];
             let cue = two[1];
             assert_ne!(before.speaker, cue.speaker);
@@ -231,7 +248,7 @@ fn a_seasonal_topic_comes_up_only_in_its_season() {
             let dice = Dice::new(7, Uuid::from_u128(event));
             generator
                 .turn(&agenda, &household, dice, now())
-                .talk
+                .conversation
                 .unwrap()
                 .topic
         });
@@ -248,15 +265,15 @@ fn companions_miss_an_absent_owner() {
     let setting = Setting::new("[mechanics.absence]\nchance = 1.0\ntopics = [\"the empty chair\"]");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     household.seen_at = Some(now() - TimeDelta::days(3));
-    let talk = setting.turn(&household, 1).talk.unwrap();
+    let conversation = setting.turn(&household, 1).conversation.unwrap();
     assert_eq!(
-        (talk.about, talk.topic.as_str()),
+        (conversation.about, conversation.topic.as_str()),
         (About::Absence, "the empty chair")
     );
-    assert_eq!(talk.cues[0].act, SpeechAct::Missing);
+    assert_eq!(conversation.cues[0].act, SpeechAct::Missing);
     household.seen_at = Some(now() - TimeDelta::days(2));
     assert_eq!(
-        setting.turn(&household, 1).talk.unwrap().about,
+        setting.turn(&household, 1).conversation.unwrap().about,
         About::Topic
     );
 }
@@ -270,8 +287,8 @@ fn a_meditating_companion_recovers_and_does_not_take_part() {
     household.companions[4].busy_until = Some(now());
     for event in 0..200 {
         let turn = setting.turn(&household, event);
-        let talk = turn.talk.unwrap();
-        assert!(talk.participants.iter().all(|p| p.companion != 4));
+        let conversation = turn.conversation.unwrap();
+        assert!(conversation.participants.iter().all(|p| p.companion != 4));
         assert!(turn.runaways.is_empty());
         let mended = turn.changes.iter().find(|c| c.companion == 4).unwrap();
         assert_eq!((mended.mood, mended.unhappy_count), (Mood::Neutral, 4));
@@ -286,17 +303,20 @@ fn a_meditating_companion_recovers_and_does_not_take_part() {
 fn a_turn_is_skipped_without_two_free_companions_or_without_topics() {
     let setting = Setting::new("[mechanics.meditation]");
     let one = household(vec![companion("ada", 0, Mood::Neutral, 0)]);
-    assert_eq!(setting.turn(&one, 1).talk, Err(Skip::TooFewCompanions));
+    assert_eq!(
+        setting.turn(&one, 1).conversation,
+        Err(Skip::TooFewCompanions)
+    );
     let mut two = adas_and_bos(Mood::Neutral, 0);
     two.companions.truncate(2);
     two.companions[0].activity = Activity::Meditating;
-    assert_eq!(setting.turn(&two, 1).talk, Err(Skip::Meditating));
+    assert_eq!(setting.turn(&two, 1).conversation, Err(Skip::Meditating));
     let world = world("");
     let generator = Generator::new(&world).unwrap().unwrap();
     let agenda = Agenda::new(&generator, &[], now().date_naive());
     let dice = Dice::new(7, Uuid::nil());
     let turn = generator.turn(&agenda, &adas_and_bos(Mood::Neutral, 0), dice, now());
-    assert_eq!(turn.talk, Err(Skip::NoTopics));
+    assert_eq!(turn.conversation, Err(Skip::NoTopics));
 }
 
 #[test]
@@ -304,9 +324,9 @@ fn bonds_follow_conversations_and_are_mentioned() {
     let setting = Setting::new("[mechanics.friendship]\nmention = 1.0\npull = 0.0");
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let turn = setting.turn(&household, 3);
-    let talk = turn.talk.unwrap();
+    let conversation = turn.conversation.unwrap();
     let ties = turn.ties.unwrap();
-    let pairs = talk.participants.len() * (talk.participants.len() - 1) / 2;
+    let pairs = conversation.participants.len() * (conversation.participants.len() - 1) / 2;
     assert_eq!(ties.len(), pairs);
     for tie in &ties {
         let alike = (tie.a < 4) == (tie.b < 4);
@@ -322,7 +342,7 @@ fn bonds_follow_conversations_and_are_mentioned() {
         })
         .collect();
     let acts: Vec<SpeechAct> = (0..200)
-        .flat_map(|event| setting.turn(&household, event).talk.unwrap().cues)
+        .flat_map(|event| setting.turn(&household, event).conversation.unwrap().cues)
         .map(|cue| cue.act)
         .collect();
     assert!(acts.contains(&SpeechAct::Friend) && acts.contains(&SpeechAct::Rival));
@@ -340,17 +360,21 @@ fn companions_mention_an_earlier_conversation_only_if_it_happened() {
         let turn = setting
             .generator
             .turn(&setting.agenda, &household, dice, at);
-        let talk = turn.talk.unwrap();
-        let number = |place: usize| household.companions[talk.participants[place].companion].number;
+        let conversation = turn.conversation.unwrap();
+        let number =
+            |place: usize| household.companions[conversation.participants[place].companion].number;
         let is_true = |one: usize, other: usize| {
-            household.talked_about(&talk.topic, number(one), number(other), at)
+            household.talked_about(&conversation.topic, number(one), number(other), at)
         };
-        let claims = talk.cues.iter().filter(|cue| cue.act == SpeechAct::Again);
+        let claims = conversation
+            .cues
+            .iter()
+            .filter(|cue| cue.act == SpeechAct::Again);
         let claims: Vec<_> = claims.map(|cue| is_true(cue.speaker, cue.to)).collect();
         assert!(claims.len() <= 1 && claims.iter().all(|claim| *claim));
         true_claims += claims.len();
         turns += usize::from(is_true(0, 1));
-        household.talks = turn.talks.unwrap();
+        household.past_conversations = turn.past_conversations.unwrap();
     }
     assert!(
         true_claims * 2 > turns && turns > 50,
@@ -358,8 +382,8 @@ fn companions_mention_an_earlier_conversation_only_if_it_happened() {
     );
     let forgetful = Setting::new("");
     let turn = forgetful.turn(&household, 1);
-    assert_eq!(turn.talks, None);
-    let cues = turn.talk.unwrap().cues;
+    assert_eq!(turn.past_conversations, None);
+    let cues = turn.conversation.unwrap().cues;
     assert!(cues.iter().all(|cue| cue.act != SpeechAct::Again));
 }
 
@@ -367,8 +391,11 @@ fn companions_mention_an_earlier_conversation_only_if_it_happened() {
 fn a_team_has_fewer_conflicts() {
     let mut household = adas_and_bos(Mood::Neutral, 0);
     let conflicts = |setting: &Setting, household: &Household| {
-        let talks = (0..1_000).map(|event| setting.turn(household, event).talk.unwrap());
-        talks.filter(|talk| talk.conflict).count()
+        let conversations =
+            (0..1_000).map(|event| setting.turn(household, event).conversation.unwrap());
+        conversations
+            .filter(|conversation| conversation.conflict)
+            .count()
     };
     let setting = Setting::new("[mechanics.synergy]\npull = 1.0");
     let before = conflicts(&setting, &household);
@@ -424,7 +451,7 @@ fn tastes_choose_topics() {
             let dice = Dice::new(7, Uuid::from_u128(event));
             generator
                 .turn(&agenda, &two, dice, now())
-                .talk
+                .conversation
                 .unwrap()
                 .topic
         });

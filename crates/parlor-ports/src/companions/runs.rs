@@ -1,14 +1,14 @@
 //! Runs in which the companions of all people talk, batch by batch.
 
-use super::{Notice, TalkDetails, TalkParticipant};
+use super::{ConversationDetails, ConversationParticipant, Notice};
 use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::world::{DEFAULT_BATCH, Topic};
 use parlor_model::{
-    AccountId, Activity, ConversationId, Difficulty, Household, Mood, NewCompanion, PastTalk, Slug,
-    Tie, World,
+    AccountId, Activity, ConversationId, Difficulty, Household, Mood, NewCompanion,
+    PastConversation, Slug, Tie, World,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -151,12 +151,12 @@ pub struct BulkLine {
 
 /// A conversation that is written whole: closed, with all its lines.
 #[derive(Debug, Clone, PartialEq)]
-pub struct BulkTalk {
+pub struct BulkConversation {
     pub id: ConversationId,
     pub topic: String,
-    pub details: TalkDetails,
+    pub details: ConversationDetails,
     /// The participants, starting with the one who opens.
-    pub participants: Vec<TalkParticipant>,
+    pub participants: Vec<ConversationParticipant>,
     /// The lines. A line's id is derived from the conversation's id and its order, and its time is the start plus
     /// its order in milliseconds.
     pub lines: Vec<BulkLine>,
@@ -195,13 +195,13 @@ pub struct NewRunaway {
 #[derive(Debug, Clone, PartialEq)]
 pub struct HouseholdResult {
     pub owner: AccountId,
-    pub talk: Option<BulkTalk>,
+    pub conversation: Option<BulkConversation>,
     pub changes: Vec<CompanionChange>,
     pub runaways: Vec<NewRunaway>,
     /// Their relationships, if changed.
     pub ties: Option<Vec<Tie>>,
     /// What they talked about lately, if changed.
-    pub talks: Option<Vec<PastTalk>>,
+    pub past_conversations: Option<Vec<PastConversation>>,
     pub notices: Vec<Notice>,
 }
 

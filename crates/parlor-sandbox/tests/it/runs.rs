@@ -86,10 +86,15 @@ impl House {
     }
 
     /// When somebody's companions talked, the earliest first.
-    async fn talks(&self, owner: AccountId) -> Vec<DateTime<Utc>> {
-        let talks = self.store.talks(&self.world, owner, None, 20).await;
-        let talks = talks.unwrap().items.into_iter().rev();
-        talks.map(|talk| talk.conversation.created_at).collect()
+    async fn conversations(&self, owner: AccountId) -> Vec<DateTime<Utc>> {
+        let conversations = self
+            .store
+            .owned_conversations(&self.world, owner, None, 20)
+            .await;
+        let conversations = conversations.unwrap().items.into_iter().rev();
+        conversations
+            .map(|record| record.conversation.created_at)
+            .collect()
     }
 
     /// How far its runs are, the oldest first.
@@ -162,9 +167,17 @@ async fn a_first_conversation_at_night_replaces_the_morning_run() {
                 house.role.look(now, now).await.unwrap();
             }
             let expected = [&[chosen], &runs[next..]].concat();
-            assert_eq!(house.talks(newcomer).await, expected, "{zone}, {minute}");
-            assert_eq!(house.talks(neighbour).await, runs, "{zone}, {minute}");
-            assert_eq!(house.talks(silent).await, runs, "{zone}, {minute}");
+            assert_eq!(
+                house.conversations(newcomer).await,
+                expected,
+                "{zone}, {minute}"
+            );
+            assert_eq!(
+                house.conversations(neighbour).await,
+                runs,
+                "{zone}, {minute}"
+            );
+            assert_eq!(house.conversations(silent).await, runs, "{zone}, {minute}");
         }
     }
 }

@@ -6,10 +6,11 @@ use crate::parameter::{array, bind, query};
 use crate::row::json_text;
 use crate::store::PostgresStore;
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{MessageId, PastTalk, Tie};
+use parlor_model::{MessageId, PastConversation, Tie};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkOutcome, BulkTalk, CompanionChange, GenerationRun, HouseholdResult, NewRunaway,
+    BatchResult, BulkConversation, BulkOutcome, CompanionChange, GenerationRun, HouseholdResult,
+    NewRunaway,
 };
 use sqlx::Error;
 use sqlx::postgres::PgConnection;
@@ -136,7 +137,7 @@ async fn write(
         return Ok(false);
     }
 
-    copy_talks(connection, run, &people).await?;
+    copy_conversations(connection, run, &people).await?;
     insert_notices(connection, run, &people).await?;
     pay_coins(connection, run, &people).await?;
 
@@ -209,27 +210,32 @@ async fn update_ties(
     run: &GenerationRun,
     people: &[&HouseholdResult],
 ) -> Result<bool, Error> {
-    let changed = || people.iter().filter(|person| has_new_ties_or_talks(person));
+    let changed = || people.iter().filter(|person| has_new_ties_or_past(person));
     let owners: Vec<Uuid> = changed().map(|person| person.owner.0).collect();
     if owners.is_empty() {
         return Ok(true);
     }
 
     let ties = changed().map(|person| person.ties.as_deref().map(Tie::to_bytes));
-    let talks = changed().map(|person| person.talks.as_deref().map(PastTalk::to_bytes));
+    let past_conversations = changed().map(|person| {
+        person
+            .past_conversations
+            .as_deref()
+            .map(PastConversation::to_bytes)
+    });
     let done = sqlx::query(TIES_SQL)
         .bind(run.world.as_str())
         .bind(&owners)
         .bind(ties.collect::<Vec<_>>())
-        .bind(talks.collect::<Vec<_>>())
+        .bind(past_conversations.collect::<Vec<_>>())
         .execute(connection)
         .await?;
     Ok(done.rows_affected() == owners.len() as u64)
 }
 
-/// True if the bonds or the past talks have changed.
-fn has_new_ties_or_talks(person: &HouseholdResult) -> bool {
-    person.ties.is_some() || person.talks.is_some()
+/// True if the bonds or the past conversations have changed.
+fn has_new_ties_or_past(person: &HouseholdResult) -> bool {
+    person.ties.is_some() || person.past_conversations.is_some()
 }
 
 /// Whether the owners whose households were not updated still exist. Rows written for a deleted owner would stay
@@ -241,7 +247,7 @@ async fn owners_exist(
 ) -> Result<bool, Error> {
     let unchanged = people
         .iter()
-        .filter(|person| person.talk.is_some() && !has_new_ties_or_talks(person));
+        .filter(|person| person.conversation.is_some() && !has_new_ties_or_past(person));
     let owners: Vec<Uuid> = unchanged.map(|person| person.owner.0).collect();
     if owners.is_empty() {
         return Ok(true);
@@ -251,7 +257,7 @@ async fn owners_exist(
     Ok(found.len() == owners.len())
 }
 
-async fn copy_talks(
+async fn copy_conversations(
     connection: &mut PgConnection,
     run: &GenerationRun,
     people: &[&HouseholdResult],
@@ -264,10 +270,12 @@ async fn copy_talks(
         .await?;
 
     for person in people {
-        let Some(talk) = &person.talk else { continue };
-        add_conversation(&mut conversations, run, person, talk, seq);
-        seq = add_messages(&mut messages, run, talk, seq + 1);
-        add_participants(&mut participants, talk);
+        let Some(conversation) = &person.conversation else {
+            continue;
+        };
+        add_conversation(&mut conversations, run, person, conversation, seq);
+        seq = add_messages(&mut messages, run, conversation, seq + 1);
+        add_participants(&mut participants, conversation);
     }
 
     conversations.send(connection).await?;
@@ -285,21 +293,21 @@ fn add_conversation(
     rows: &mut Copy,
     run: &GenerationRun,
     person: &HouseholdResult,
-    talk: &BulkTalk,
+    conversation: &BulkConversation,
     seq: i64,
 ) {
-    let lines = i32::try_from(talk.lines.len()).unwrap_or(i32::MAX);
-    let names = talk.participants.iter().map(|p| p.name.as_str());
-    let details = serde_json::to_string(&talk.details).unwrap_or_default();
+    let lines = i32::try_from(conversation.lines.len()).unwrap_or(i32::MAX);
+    let names = conversation.participants.iter().map(|p| p.name.as_str());
+    let details = serde_json::to_string(&conversation.details).unwrap_or_default();
 
     rows.start_row();
-    rows.uuid(talk.id.0); // id
+    rows.uuid(conversation.id.0); // id
     rows.int8(seq); // seq
     rows.text(run.world.as_str()); // world
     rows.text("group"); // kind
     rows.text("CLOSED"); // status
     rows.texts(names); // participants
-    rows.text(&talk.topic); // topic
+    rows.text(&conversation.topic); // topic
     rows.int8(i64::from(lines)); // exchanges
     rows.int8(0); // carried
     rows.int8(i64::from(lines)); // message_count
@@ -315,16 +323,26 @@ fn add_conversation(
 }
 
 /// Adds a row with the columns of [`MESSAGES`] for each line, starting at `seq`. Returns the next unused `seq`.
-fn add_messages(rows: &mut Copy, run: &GenerationRun, talk: &BulkTalk, mut seq: i64) -> i64 {
-    let names = || talk.participants.iter().map(|p| p.name.as_str());
-    let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
+fn add_messages(
+    rows: &mut Copy,
+    run: &GenerationRun,
+    conversation: &BulkConversation,
+    mut seq: i64,
+) -> i64 {
+    let names = || conversation.participants.iter().map(|p| p.name.as_str());
+    let name = |at: usize| {
+        conversation
+            .participants
+            .get(at)
+            .map_or("", |p| p.name.as_str())
+    };
 
-    for (number, line) in (1_i32..).zip(&talk.lines) {
+    for (number, line) in (1_i32..).zip(&conversation.lines) {
         rows.start_row();
-        rows.uuid(talk.id.0); // conversation_id
+        rows.uuid(conversation.id.0); // conversation_id
         rows.int8(i64::from(number)); // position
         rows.time(line_time(run.at, number)); // created_at
-        rows.uuid(MessageId::derive(talk.id.0, &number.to_string()).0); // id
+        rows.uuid(MessageId::derive(conversation.id.0, &number.to_string()).0); // id
         rows.int8(seq); // seq
         rows.text(run.world.as_str()); // world
         rows.text("group"); // conversation_kind
@@ -344,10 +362,10 @@ fn add_messages(rows: &mut Copy, run: &GenerationRun, talk: &BulkTalk, mut seq: 
 }
 
 /// Adds a row with the columns of [`PARTICIPANTS`] for each participant.
-fn add_participants(rows: &mut Copy, talk: &BulkTalk) {
-    for (place, participant) in (0_i16..).zip(&talk.participants) {
+fn add_participants(rows: &mut Copy, conversation: &BulkConversation) {
+    for (place, participant) in (0_i16..).zip(&conversation.participants) {
         rows.start_row();
-        rows.uuid(talk.id.0); // conversation_id
+        rows.uuid(conversation.id.0); // conversation_id
         rows.int2(place); // place
         rows.uuid(participant.companion); // companion_id
         rows.text(participant.character.as_str()); // character
@@ -396,8 +414,8 @@ async fn pay_coins(
 ) -> Result<(), Error> {
     let found = || {
         people.iter().filter_map(|person| {
-            let talk = person.talk.as_ref()?;
-            (talk.details.coins > 0).then_some((person.owner.0, talk))
+            let conversation = person.conversation.as_ref()?;
+            (conversation.details.coins > 0).then_some((person.owner.0, conversation))
         })
     };
     if found().next().is_none() {
@@ -407,8 +425,8 @@ async fn pay_coins(
     let statement = query!(
         COINS_SQL,
         array(found().map(|(owner, _)| owner)),
-        array(found().map(|(_, talk)| talk.details.coins)),
-        array(found().map(|(_, talk)| format!("found {}", talk.id))),
+        array(found().map(|(_, conversation)| conversation.details.coins)),
+        array(found().map(|(_, conversation)| format!("found {}", conversation.id))),
         run.at
     );
     statement.execute(connection).await?;

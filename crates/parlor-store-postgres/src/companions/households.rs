@@ -3,7 +3,7 @@
 use super::rows::{companion, companion_columns};
 use crate::connection::TimedConnection;
 use crate::parameter::{array, query};
-use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
+use parlor_model::{AccountId, Household, PastConversation, Slug, Tie};
 use sqlx::postgres::PgRow;
 use sqlx::{Error, Row};
 use uuid::Uuid;
@@ -66,7 +66,7 @@ fn household(row: &PgRow) -> Result<Household, Error> {
         owner: AccountId(row.try_get(0)?),
         seen_at: row.try_get(1)?,
         ties: Tie::from_bytes(row.try_get(2)?),
-        talks: PastTalk::from_bytes(row.try_get(3)?),
+        past_conversations: PastConversation::from_bytes(row.try_get(3)?),
         companions: Vec::new(),
     })
 }

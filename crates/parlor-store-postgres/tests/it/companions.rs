@@ -73,19 +73,19 @@ async fn the_owners_rows_are_found_by_their_indexes() {
     let place = Place::new();
     let mut connection = people(&place).await;
     let owner = Uuid::from_u128(7);
-    let talks = format!(
+    let conversations = format!(
         "SELECT * FROM chatling_conversations WHERE user_id = '{owner}'
          ORDER BY created_at DESC LIMIT 10"
     );
-    let talks_direct = format!(
+    let conversations_direct = format!(
         "SELECT * FROM conversations WHERE owner = '{owner}' ORDER BY created_at DESC LIMIT 10"
     );
-    for sql in [&talks, &talks_direct] {
+    for sql in [&conversations, &conversations_direct] {
         let plan = plan(&mut connection, sql).await;
         assert!(plan.contains("conversations_of_owner"), "{plan}");
         assert!(!plan.contains("Seq Scan"), "{plan}");
     }
-    let direct = plan(&mut connection, &talks_direct).await;
+    let direct = plan(&mut connection, &conversations_direct).await;
     assert!(
         !direct.contains("Sort"),
         "the index gives the order: {direct}"

@@ -62,12 +62,12 @@ pub(super) async fn list(
 async fn read(database: &dyn Database, world: &Slug, query: Query) -> PortResult<Vec<Household>> {
     const DOING: &str = "read people's companions";
     let mut households = Vec::new();
-    for (owner, seen_at, ties, talks) in database.rows(DOING, query).await? {
+    for (owner, seen_at, ties, past_conversations) in database.rows(DOING, query).await? {
         households.push(Household {
             owner,
             seen_at,
             ties,
-            talks,
+            past_conversations,
             companions: Vec::new(),
         });
     }

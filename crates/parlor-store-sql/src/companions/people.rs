@@ -1,7 +1,7 @@
 //! Each person's companions, runaways and notifications.
 
 use super::households::{self, COMPANION};
-use super::{recovery, talks};
+use super::{conversations, recovery};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::error::SqlResult;
@@ -15,8 +15,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::companion::TALKERS_MIN;
 use parlor_model::{AccountId, Companion, ConversationId, Household, Slug};
 use parlor_ports::companions::{
-    Attempt, AttemptOutcome, Companions, MoodPoint, NewCompanion, Notice, RunawayRecord,
-    TalkRecord, UNREAD_MAX,
+    Attempt, AttemptOutcome, Companions, ConversationRecord, MoodPoint, NewCompanion, Notice,
+    RunawayRecord, UNREAD_MAX,
 };
 use parlor_ports::page::{Cursor, Page};
 use parlor_ports::{PortError, PortResult};
@@ -135,18 +135,22 @@ impl Companions for dyn Database {
         self.household(world, owner).await
     }
 
-    async fn talks(
+    async fn owned_conversations(
         &self,
         world: &Slug,
         owner: AccountId,
         after: Option<Cursor>,
         limit: u32,
-    ) -> PortResult<Page<TalkRecord>> {
-        talks::list(self, world, owner, after, limit).await
+    ) -> PortResult<Page<ConversationRecord>> {
+        conversations::list(self, world, owner, after, limit).await
     }
 
-    async fn talk(&self, owner: AccountId, id: ConversationId) -> PortResult<Option<TalkRecord>> {
-        talks::find(self, owner, id).await
+    async fn owned_conversation(
+        &self,
+        owner: AccountId,
+        id: ConversationId,
+    ) -> PortResult<Option<ConversationRecord>> {
+        conversations::find(self, owner, id).await
     }
 
     async fn mark_read(

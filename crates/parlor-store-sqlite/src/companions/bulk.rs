@@ -6,8 +6,8 @@ use crate::parameter::params;
 use crate::statements::Statements;
 use crate::writer::{FIRST_BULK, Tx};
 use chrono::{DateTime, TimeDelta, Utc};
-use parlor_model::{MessageId, PastTalk, Tie};
-use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, HouseholdResult};
+use parlor_model::{MessageId, PastConversation, Tie};
+use parlor_ports::companions::{BatchResult, BulkConversation, GenerationRun, HouseholdResult};
 use rusqlite::{CachedStatement, Connection};
 use uuid::Uuid;
 
@@ -149,8 +149,8 @@ impl<'a> BulkStatements<'a> {
         if !self.ties(person)? {
             return Ok(false);
         }
-        if let Some(talk) = &person.talk {
-            self.talk(person.owner.0, talk)?;
+        if let Some(conversation) = &person.conversation {
+            self.add_conversation(person.owner.0, conversation)?;
         }
         self.notices(person)?;
         Ok(true)
@@ -160,39 +160,53 @@ impl<'a> BulkStatements<'a> {
     /// them would stay forever.
     fn ties(&mut self, person: &HouseholdResult) -> Result<bool> {
         let owner = person.owner;
-        if person.ties.is_none() && person.talks.is_none() {
+        if person.ties.is_none() && person.past_conversations.is_none() {
             return Ok(self.household_exists.exists(params![self.world, owner])?);
         }
         let ties = person.ties.as_deref().map(Tie::to_bytes);
-        let talks = person.talks.as_deref().map(PastTalk::to_bytes);
-        let changed = self.ties.execute(params![self.world, owner, ties, talks])?;
+        let past_conversations = person
+            .past_conversations
+            .as_deref()
+            .map(PastConversation::to_bytes);
+        let changed = self
+            .ties
+            .execute(params![self.world, owner, ties, past_conversations])?;
         Ok(changed > 0)
     }
 
-    fn talk(&mut self, owner: Uuid, talk: &BulkTalk) -> Result<()> {
-        let names: Vec<String> = talk.participants.iter().map(|p| p.name.clone()).collect();
+    fn add_conversation(&mut self, owner: Uuid, conversation: &BulkConversation) -> Result<()> {
+        let names: Vec<String> = conversation
+            .participants
+            .iter()
+            .map(|p| p.name.clone())
+            .collect();
         let names = codec::join(&names)?;
-        let lines = i64::try_from(talk.lines.len()).unwrap_or(i64::MAX);
-        let conversation = self.conversation.insert(params![
-            talk.id,
+        let lines = i64::try_from(conversation.lines.len()).unwrap_or(i64::MAX);
+        let conversation_seq = self.conversation.insert(params![
+            conversation.id,
             self.world,
             lines,
             names,
-            talk.topic,
+            conversation.topic,
             self.run.at,
             line_time(self.run.at, lines),
             owner,
             self.run.id,
-            to_json(&talk.details),
+            to_json(&conversation.details),
         ])?;
 
-        for (number, line) in (1_i64..).zip(&talk.lines) {
-            let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
+        for (number, line) in (1_i64..).zip(&conversation.lines) {
+            let name = |at: usize| {
+                conversation
+                    .participants
+                    .get(at)
+                    .map_or("", |p| p.name.as_str())
+            };
             self.message.execute(params![
                 self.next_seq,
-                conversation,
+                conversation_seq,
                 self.world,
-                MessageId::derive(talk.id.0, &number.to_string()),
+                MessageId::derive(conversation.id.0, &number.to_string()),
                 number,
                 line.sentiment,
                 line_time(self.run.at, number),
@@ -204,9 +218,9 @@ impl<'a> BulkStatements<'a> {
             self.next_seq += 1;
         }
 
-        for (place, participant) in (0_i64..).zip(&talk.participants) {
+        for (place, participant) in (0_i64..).zip(&conversation.participants) {
             self.participant.execute(params![
-                conversation,
+                conversation_seq,
                 place,
                 participant.companion,
                 participant.character,
@@ -217,11 +231,12 @@ impl<'a> BulkStatements<'a> {
             ])?;
         }
 
-        if talk.details.coins > 0 {
-            let key = format!("found {}", talk.id);
-            let values = params![owner, key, talk.details.coins, self.run.at];
+        if conversation.details.coins > 0 {
+            let key = format!("found {}", conversation.id);
+            let values = params![owner, key, conversation.details.coins, self.run.at];
             self.conn.run(PAID, values)?;
-            self.conn.run(COINS, params![owner, talk.details.coins])?;
+            self.conn
+                .run(COINS, params![owner, conversation.details.coins])?;
         }
         Ok(())
     }

@@ -11,7 +11,7 @@ use crate::store::SqliteStore;
 use crate::writer::Tx;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::{AccountId, Household, PastTalk, Slug, Tie};
+use parlor_model::{AccountId, Household, PastConversation, Slug, Tie};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
     BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanion,
@@ -269,12 +269,12 @@ pub(super) fn households(
         let owner = AccountId(codec::uuid(row, 0)?);
         if households.last().is_none_or(|last| last.owner != owner) {
             let bytes: Vec<u8> = row.get(2)?;
-            let talks: Vec<u8> = row.get(3)?;
+            let past_conversations: Vec<u8> = row.get(3)?;
             households.push(Household {
                 owner,
                 seen_at: codec::optional_time(row, 1)?,
                 ties: Tie::from_bytes(&bytes),
-                talks: PastTalk::from_bytes(&talks),
+                past_conversations: PastConversation::from_bytes(&past_conversations),
                 companions: Vec::new(),
             });
         }

@@ -4,13 +4,13 @@ use chrono::{DateTime, Utc};
 use parlor_model::account::{Account, AccountRole};
 use parlor_model::world::Topic;
 use parlor_model::{
-    AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastTalk, Slug, Tie,
+    AccountId, Activity, ConversationId, Difficulty, Household, Mood, PastConversation, Slug, Tie,
 };
 use parlor_ports::accounts::{CreateResult, PasswordHash};
 use parlor_ports::companions::{
-    Attempt, AttemptOutcome, BatchResult, BulkLine, BulkOutcome, BulkTalk, ClaimedBatch,
-    CompanionChange, GenerationRun, HouseholdResult, NewCompanion, NewCompanionRun, NewRunaway,
-    Notice, RunStatus, RunTotals, TalkDetails, TalkParticipant,
+    Attempt, AttemptOutcome, BatchResult, BulkConversation, BulkLine, BulkOutcome, ClaimedBatch,
+    CompanionChange, ConversationDetails, ConversationParticipant, GenerationRun, HouseholdResult,
+    NewCompanion, NewCompanionRun, NewRunaway, Notice, RunStatus, RunTotals,
 };
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{MessageCursor, Store};
@@ -81,10 +81,10 @@ pub(super) async fn claim(store: &dyn Store, run: &GenerationRun, limit: u32) ->
         .expect("batches are claimed")
 }
 
-/// The past talk that the first two companions remember.
-fn about_tea() -> PastTalk {
-    PastTalk {
-        topic: PastTalk::topic_number("tea"),
+/// The past conversation that the first two companions remember.
+fn about_tea() -> PastConversation {
+    PastConversation {
+        topic: PastConversation::topic_number("tea"),
         day: 20_000,
         who: vec![0, 1],
     }
@@ -93,7 +93,7 @@ fn about_tea() -> PastTalk {
 /// Two talk; the first becomes unhappy, the third runs away.
 fn result(run: &GenerationRun, household: &Household) -> HouseholdResult {
     let companions = &household.companions;
-    let participant = |place: usize, after| TalkParticipant {
+    let participant = |place: usize, after| ConversationParticipant {
         companion: companions[place].id,
         character: companions[place].character.clone(),
         name: companions[place].name.clone(),
@@ -110,10 +110,10 @@ fn result(run: &GenerationRun, household: &Household) -> HouseholdResult {
     let id = Uuid::new_v5(&run.id, household.owner.0.as_bytes());
     HouseholdResult {
         owner: household.owner,
-        talk: Some(BulkTalk {
+        conversation: Some(BulkConversation {
             id: ConversationId(id),
             topic: "tea \"at\" four".to_owned(),
-            details: TalkDetails {
+            details: ConversationDetails {
                 about: "topic".to_owned(),
                 conflict: true,
                 coins: 5,
@@ -150,7 +150,7 @@ fn result(run: &GenerationRun, household: &Household) -> HouseholdResult {
             b: 1,
             affinity: -9,
         }]),
-        talks: Some(vec![about_tea()]),
+        past_conversations: Some(vec![about_tea()]),
         notices: vec![Notice {
             id: Uuid::new_v5(&id, b"gone"),
             kind: "runaway".to_owned(),
@@ -255,11 +255,11 @@ pub async fn a_batch_is_written_once(store: Arc<dyn Store>) {
     assert_eq!((run.status, run.ended_at), (RunStatus::Done, Some(at(9))));
     assert_eq!((run.tally.conversations, run.tally.messages), (4, 12));
     for number in 1..=4 {
-        let talks = store
-            .talks(&world(), owner(number), None, 10)
+        let records = store
+            .owned_conversations(&world(), owner(number), None, 10)
             .await
             .expect("listed");
-        assert_eq!(talks.items.len(), 1);
+        assert_eq!(records.items.len(), 1);
     }
 }
 
@@ -272,16 +272,20 @@ pub async fn what_companions_said_goes_with_the_account(store: Arc<dyn Store>) {
     let batches = claim(&*store, &run, 9).await;
     let mut said = Vec::new();
     for number in [1, 2] {
-        let talks = store.talks(&world(), owner(number), None, 10).await;
-        let talks = talks.expect("listed").items;
-        assert_eq!(talks.len(), 1);
-        said.push(talks[0].conversation.id);
+        let records = store
+            .owned_conversations(&world(), owner(number), None, 10)
+            .await;
+        let records = records.expect("listed").items;
+        assert_eq!(records.len(), 1);
+        said.push(records[0].conversation.id);
     }
     assert_eq!(store.delete_account(owner(1)).await, Ok(true));
     let outcome = store.commit_batches(&run, decided(&run, &batches)).await;
     assert_eq!(outcome.expect("answered"), BulkOutcome::Stale);
-    let talks = store.talks(&world(), owner(1), None, 10).await;
-    assert!(talks.expect("listed").items.is_empty());
+    let records = store
+        .owned_conversations(&world(), owner(1), None, 10)
+        .await;
+    assert!(records.expect("listed").items.is_empty());
     let gone = store.conversation(said[0]).await;
     assert_eq!(gone.expect("looked for"), None);
     let lines = store.messages(said[0], MessageCursor::Start, 10).await;
@@ -304,9 +308,9 @@ pub async fn nothing_is_said_for_who_is_gone(store: Arc<dyn Store>) {
             person.changes.clear();
             person.runaways.clear();
             person.notices.clear();
-            (person.ties, person.talks) = (None, None);
-            if let Some(talk) = &mut person.talk {
-                talk.details.coins = 0;
+            (person.ties, person.past_conversations) = (None, None);
+            if let Some(conversation) = &mut person.conversation {
+                conversation.details.coins = 0;
             }
         }
         results
@@ -333,11 +337,11 @@ pub async fn a_batch_on_an_older_state_is_stale(store: Arc<dyn Store>) {
     assert_eq!(meditates.expect("known").expect("theirs").version, 1);
     let outcome = store.commit_batches(&run, decided(&run, &batches)).await;
     assert_eq!(outcome.expect("answered"), BulkOutcome::Stale);
-    let talks = store
-        .talks(&world(), owner(1), None, 10)
+    let records = store
+        .owned_conversations(&world(), owner(1), None, 10)
         .await
         .expect("listed");
-    assert!(talks.items.is_empty());
+    assert!(records.items.is_empty());
     let again = claim(&*store, &run, 9).await;
     assert_eq!(again.len(), 1, "the claim was given up");
     let outcome = store.commit_batches(&run, decided(&run, &again)).await;
@@ -381,24 +385,27 @@ pub async fn a_due_time_has_one_run(store: Arc<dyn Store>) {
     );
 }
 
-/// A run's talks are read back as written, and only by their owner.
-pub async fn a_talk_is_read_as_it_was_written(store: Arc<dyn Store>) {
+/// A run's conversations are read back as written, and only by their owner.
+pub async fn a_conversation_of_companions_is_read_as_it_was_written(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let run = run_through(&*store, 0).await;
-    let talks = store
-        .talks(&world(), owner(1), None, 10)
+    let records = store
+        .owned_conversations(&world(), owner(1), None, 10)
         .await
         .expect("listed");
-    let talk = &talks.items[0];
-    assert_eq!(talk.conversation.topic.as_deref(), Some("tea \"at\" four"));
-    assert_eq!(talk.conversation.participants, ["A", "B"]);
-    assert_eq!(talk.conversation.created_at, run.at);
-    assert!(!talk.conversation.is_active());
-    assert_eq!(talk.conversation.exchanges, 3);
-    assert_eq!((talk.details.conflict, talk.details.coins), (true, 5));
-    let after: Vec<_> = talk.participants.iter().map(|p| p.after).collect();
+    let record = &records.items[0];
+    assert_eq!(
+        record.conversation.topic.as_deref(),
+        Some("tea \"at\" four")
+    );
+    assert_eq!(record.conversation.participants, ["A", "B"]);
+    assert_eq!(record.conversation.created_at, run.at);
+    assert!(!record.conversation.is_active());
+    assert_eq!(record.conversation.exchanges, 3);
+    assert_eq!((record.details.conflict, record.details.coins), (true, 5));
+    let after: Vec<_> = record.participants.iter().map(|p| p.after).collect();
     assert_eq!(after, [Mood::Unhappy, Mood::Neutral]);
-    let said: Vec<_> = talk
+    let said: Vec<_> = record
         .messages
         .iter()
         .map(|m| (m.order, m.from.as_str(), m.to.join("+"), m.text.as_str()))
@@ -411,17 +418,24 @@ pub async fn a_talk_is_read_as_it_was_written(store: Arc<dyn Store>) {
             (3, "A", "B".to_owned(), "Good."),
         ]
     );
-    let id = talk.conversation.id;
+    let id = record.conversation.id;
     assert_eq!(
-        store.talk(owner(1), id).await.expect("read").as_ref(),
-        Some(talk)
+        store
+            .owned_conversation(owner(1), id)
+            .await
+            .expect("read")
+            .as_ref(),
+        Some(record)
     );
-    assert_eq!(store.talk(owner(2), id).await.expect("read"), None);
+    assert_eq!(
+        store.owned_conversation(owner(2), id).await.expect("read"),
+        None
+    );
     let messages = store
         .messages(id, MessageCursor::Start, 10)
         .await
         .expect("listed");
-    assert_eq!(messages.items, talk.messages);
+    assert_eq!(messages.items, record.messages);
     let points = store
         .mood_points(&world(), owner(1), at(0))
         .await
@@ -456,8 +470,8 @@ pub async fn bulk_lines_are_not_in_the_log(store: Arc<dyn Store>) {
     assert_eq!(seen.len(), 1);
 }
 
-/// Paging returns every talk, newest first.
-pub async fn talks_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
+/// Paging returns every conversation, newest first.
+pub async fn paging_returns_all_conversations_of_companions(store: Arc<dyn Store>) {
     people(&*store, 2).await;
     let mut runs = Vec::new();
     for seconds in [0, 10, 10, 20, 30] {
@@ -467,10 +481,10 @@ pub async fn talks_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let mut seen = Vec::new();
     loop {
         let page = store
-            .talks(&world(), owner(2), after, 2)
+            .owned_conversations(&world(), owner(2), after, 2)
             .await
             .expect("listed");
-        seen.extend(page.items.iter().map(|talk| talk.conversation.id.0));
+        seen.extend(page.items.iter().map(|record| record.conversation.id.0));
         after = page.next;
         if after.is_none() {
             break;
@@ -482,7 +496,7 @@ pub async fn talks_page_by_page_are_all_of_them(store: Arc<dyn Store>) {
     let other = Slug::new("elsewhere").expect("a slug");
     assert!(
         store
-            .talks(&other, owner(2), None, 9)
+            .owned_conversations(&other, owner(2), None, 9)
             .await
             .expect("listed")
             .items
@@ -498,11 +512,11 @@ pub async fn reading_is_kept(store: Arc<dyn Store>) {
     let den = world();
     let unread = |number| store.unread(&den, owner(number));
     assert_eq!(unread(1).await.expect("counted"), 2);
-    let talks = store
-        .talks(&world(), owner(1), None, 1)
+    let records = store
+        .owned_conversations(&world(), owner(1), None, 1)
         .await
         .expect("listed");
-    let id = talks.items[0].conversation.id;
+    let id = records.items[0].conversation.id;
     assert!(!store.mark_read(owner(2), id, at(11)).await.expect("asked"));
     assert!(store.mark_read(owner(1), id, at(11)).await.expect("read"));
     assert!(
@@ -511,12 +525,12 @@ pub async fn reading_is_kept(store: Arc<dyn Store>) {
             .await
             .expect("read again")
     );
-    let talk = store
-        .talk(owner(1), id)
+    let record = store
+        .owned_conversation(owner(1), id)
         .await
         .expect("read")
         .expect("theirs");
-    assert_eq!(talk.read_at, Some(at(11)));
+    assert_eq!(record.read_at, Some(at(11)));
     assert_eq!(unread(1).await.expect("counted"), 1);
     assert_eq!(unread(2).await.expect("counted"), 2);
 }
@@ -545,7 +559,7 @@ pub async fn a_run_changes_households(store: Arc<dyn Store>) {
             affinity: -9
         }]
     );
-    assert_eq!(home.talks, [about_tea()]);
+    assert_eq!(home.past_conversations, [about_tea()]);
     let gone = store.runaways(&world(), owner(1)).await.expect("listed");
     assert_eq!(gone.len(), 1);
     assert_eq!(
@@ -843,7 +857,7 @@ pub async fn a_run_is_for_one_or_gives_way(store: Arc<dyn Store>) {
     assert_eq!(nobody.planned, 0);
 }
 
-/// An owner with too few companions for a talk gets welcome companions, once.
+/// An owner with too few companions for a conversation gets welcome companions, once.
 pub async fn companions_are_welcomed_once(store: Arc<dyn Store>) {
     people(&*store, 1).await;
     let new = |name: &str| NewCompanion {

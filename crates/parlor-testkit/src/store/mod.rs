@@ -247,9 +247,9 @@ macro_rules! store_conformance {
             a_batch_on_an_older_state_is_stale
             a_due_time_has_one_run
             newcomers_who_talked_are_found
-            a_talk_is_read_as_it_was_written
+            a_conversation_of_companions_is_read_as_it_was_written
             bulk_lines_are_not_in_the_log
-            talks_page_by_page_are_all_of_them
+            paging_returns_all_conversations_of_companions
             reading_is_kept
             a_run_changes_households
             notices_page_by_page_are_all_of_them

@@ -7,7 +7,9 @@ use crate::lease::LeaseTerm;
 use futures::StreamExt;
 use parlor_engine::sentiment;
 use parlor_model::Character;
-use parlor_ports::companions::{BatchResult, BulkTalk, GenerationRun, TalkParticipant};
+use parlor_ports::companions::{
+    BatchResult, BulkConversation, ConversationParticipant, GenerationRun,
+};
 use parlor_ports::decision::{DecisionError, DecisionModel, DecisionRequest};
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -53,8 +55,8 @@ impl Producer {
         let is_personal = run.planned == 1 && run.due_at.is_none();
         let calls = households.filter_map(|household| {
             let payer = is_personal.then_some(household.owner.0);
-            let talk = household.talk.as_mut()?;
-            Some(self.rewrite(self.author_of(talk, &authors)?, talk, payer))
+            let conversation = household.conversation.as_mut()?;
+            Some(self.rewrite(self.author_of(conversation, &authors)?, conversation, payer))
         });
         let calls: Vec<_> = calls.collect();
 
@@ -76,14 +78,14 @@ impl Producer {
     /// The model that writes the conversation: that of its first speaker.
     fn author_of<'a>(
         &self,
-        talk: &BulkTalk,
+        conversation: &BulkConversation,
         authors: &'a Authors,
     ) -> Option<&'a Arc<dyn DecisionModel>> {
-        let opener = self.character(talk.participants.first()?)?;
+        let opener = self.character(conversation.participants.first()?)?;
         authors.get(&opener.dialect)
     }
 
-    fn character(&self, participant: &TalkParticipant) -> Option<&Character> {
+    fn character(&self, participant: &ConversationParticipant) -> Option<&Character> {
         let mut cast = self.world.cast.iter();
         cast.find(|character| character.slug == participant.character)
             .map(AsRef::as_ref)
@@ -92,17 +94,21 @@ impl Producer {
     async fn rewrite(
         &self,
         author: &Arc<dyn DecisionModel>,
-        talk: &mut BulkTalk,
+        conversation: &mut BulkConversation,
         payer: Option<Uuid>,
     ) -> Result<(), DecisionError> {
         let question = DecisionRequest {
             payer,
-            ..self.question(talk)
+            ..self.question(conversation)
         };
         let reply = author.decide(&question).await?;
 
         let lines = reply["lines"].as_array().into_iter().flatten();
-        for (line, text) in talk.lines.iter_mut().zip(lines.filter_map(Value::as_str)) {
+        for (line, text) in conversation
+            .lines
+            .iter_mut()
+            .zip(lines.filter_map(Value::as_str))
+        {
             let text = tidy(text);
             if !text.is_empty() {
                 line.sentiment = sentiment::score(&text);
@@ -112,9 +118,9 @@ impl Producer {
         Ok(())
     }
 
-    fn question(&self, talk: &BulkTalk) -> DecisionRequest {
+    fn question(&self, conversation: &BulkConversation) -> DecisionRequest {
         let mut setting = format!("{SETTING}\n\nWho they are:\n");
-        for participant in &talk.participants {
+        for participant in &conversation.participants {
             let character = self.character(participant);
             let persona = character.map_or("", |found| &found.persona);
             let persona: String = persona.chars().take(PERSONA_CHARS_MAX).collect();
@@ -130,15 +136,20 @@ impl Producer {
             let _ = writeln!(setting, "- {name}: {persona} Feels {mood}, and is {side}.");
         }
 
-        let mut text = format!("They talk about: {}\n\nThe drafts:\n", talk.topic);
-        let name = |at: usize| talk.participants.get(at).map_or("", |p| p.name.as_str());
-        for (number, line) in (1..).zip(&talk.lines) {
+        let mut text = format!("They talk about: {}\n\nThe drafts:\n", conversation.topic);
+        let name = |at: usize| {
+            conversation
+                .participants
+                .get(at)
+                .map_or("", |p| p.name.as_str())
+        };
+        for (number, line) in (1..).zip(&conversation.lines) {
             let from = name(line.speaker);
             let to = name(line.to);
             let _ = writeln!(text, "{number}. {from} to {to}: {}", line.text);
         }
 
-        let count = talk.lines.len();
+        let count = conversation.lines.len();
         let schema = json!({
             "type": "object",
             "properties": { "lines": {

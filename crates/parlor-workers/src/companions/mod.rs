@@ -21,8 +21,8 @@ use parlor_model::world::Topic;
 use parlor_model::{AccountId, ConversationId, Dice, Difficulty, Household, World};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkTalk, ClaimedBatch, CompanionChange, GenerationRun, HouseholdResult,
-    NewRunaway, Notice, RunTotals, TalkDetails, TalkParticipant,
+    BatchResult, BulkConversation, ClaimedBatch, CompanionChange, ConversationDetails,
+    ConversationParticipant, GenerationRun, HouseholdResult, NewRunaway, Notice, RunTotals,
 };
 use parlor_ports::decision::DecisionModel;
 use parlor_ports::dialect::Phrasing;
@@ -149,7 +149,7 @@ impl Producer {
 
     /// Returns the people whom a run skips. If a person gets companions before the first scheduled run of a day, the
     /// companions talk at once instead of in that run, so that the person gets no extra conversation that day.
-    async fn had_first_talk(
+    async fn had_first_conversation(
         &self,
         store: &dyn Store,
         run: &GenerationRun,
@@ -163,13 +163,13 @@ impl Producer {
         Ok(people.into_iter().collect())
     }
 
-    /// Decides the outcome of a batch. Nothing happens to those in `had_first_talk`.
+    /// Decides the outcome of a batch. Nothing happens to those in `had_first_conversation`.
     pub fn decide(
         &self,
         run: &GenerationRun,
         agenda: &Agenda,
         batch: &ClaimedBatch,
-        had_first_talk: &HashSet<AccountId>,
+        had_first_conversation: &HashSet<AccountId>,
     ) -> BatchResult {
         let mut tally = RunTotals::default();
         let households = batch.households.iter().map(|household| {
@@ -178,8 +178,8 @@ impl Producer {
                 skip(&mut tally, Skip::NotRolledOut);
                 return nothing(household.owner);
             }
-            if had_first_talk.contains(&household.owner) {
-                skip(&mut tally, Skip::HadFirstTalk);
+            if had_first_conversation.contains(&household.owner) {
+                skip(&mut tally, Skip::HadFirstConversation);
                 return nothing(household.owner);
             }
 
@@ -227,14 +227,14 @@ impl Producer {
             difficulty,
         };
 
-        if let Err(reason) = &turn.talk {
+        if let Err(reason) = &turn.conversation {
             skip(tally, *reason);
         }
-        let talk = self.talk(household, dice, turn);
-        if let Some(talk) = &talk {
+        let conversation = self.write_conversation(household, dice, turn);
+        if let Some(conversation) = &conversation {
             tally.conversations += 1;
-            tally.messages += talk.lines.len() as u64;
-            let size = u32::try_from(talk.participants.len()).unwrap_or(u32::MAX);
+            tally.messages += conversation.lines.len() as u64;
+            let size = u32::try_from(conversation.participants.len()).unwrap_or(u32::MAX);
             *tally.participants.entry(size).or_default() += 1;
         }
         tally.runaways += turn.runaways.len() as u64;
@@ -244,17 +244,22 @@ impl Producer {
             changes: turn.changes.iter().map(change).collect(),
             runaways: turn.runaways.iter().map(runaway).collect(),
             ties: turn.ties.clone(),
-            talks: turn.talks.clone(),
+            past_conversations: turn.past_conversations.clone(),
             notices: notices(run, household, dice, turn),
-            talk,
+            conversation,
         }
     }
 
-    fn talk(&self, household: &Household, dice: Dice, turn: &HouseholdTurn) -> Option<BulkTalk> {
-        let talk = turn.talk.as_ref().ok()?;
-        let participants = talk.participants.iter().map(|participant| {
+    fn write_conversation(
+        &self,
+        household: &Household,
+        dice: Dice,
+        turn: &HouseholdTurn,
+    ) -> Option<BulkConversation> {
+        let conversation = turn.conversation.as_ref().ok()?;
+        let participants = conversation.participants.iter().map(|participant| {
             let companion = &household.companions[participant.companion];
-            TalkParticipant {
+            ConversationParticipant {
                 companion: companion.id,
                 character: companion.character.clone(),
                 name: companion.name.clone(),
@@ -263,21 +268,23 @@ impl Producer {
                 after: participant.after,
             }
         });
-        let about = match talk.about {
+        let about = match conversation.about {
             About::Topic => "topic",
             About::Absence => "absence",
             About::RareEvent => "rare_event",
         };
 
-        Some(BulkTalk {
+        Some(BulkConversation {
             id: ConversationId(dice.event()),
-            topic: talk.topic.clone(),
-            details: TalkDetails {
+            topic: conversation.topic.clone(),
+            details: ConversationDetails {
                 about: about.to_owned(),
-                conflict: talk.conflict,
-                coins: talk.coins,
+                conflict: conversation.conflict,
+                coins: conversation.coins,
             },
-            lines: self.wording.lines(&self.generator, household, talk, dice),
+            lines: self
+                .wording
+                .lines(&self.generator, household, conversation, dice),
             participants: participants.collect(),
         })
     }
@@ -299,11 +306,11 @@ fn skip(tally: &mut RunTotals, reason: Skip) {
 fn nothing(owner: AccountId) -> HouseholdResult {
     HouseholdResult {
         owner,
-        talk: None,
+        conversation: None,
         changes: Vec::new(),
         runaways: Vec::new(),
         ties: None,
-        talks: None,
+        past_conversations: None,
         notices: Vec::new(),
     }
 }
@@ -330,16 +337,20 @@ fn notices(
         }
     });
 
-    let found = turn.talk.as_ref().ok().filter(|talk| talk.coins > 0);
-    let found = found.map(|talk| Notice {
+    let found = turn
+        .conversation
+        .as_ref()
+        .ok()
+        .filter(|conversation| conversation.coins > 0);
+    let found = found.map(|conversation| Notice {
         id: Uuid::new_v5(&dice.event(), b"rare event"),
         kind: "rare_event".to_owned(),
         text: format!(
             "Something rare happened: {}. Your companions found {} coins.",
-            talk.topic, talk.coins
+            conversation.topic, conversation.coins
         ),
         companion: None,
-        coins: talk.coins,
+        coins: conversation.coins,
         created_at: run.at,
         read_at: None,
     });

@@ -1,6 +1,6 @@
 //! Puts decided lines into words.
 
-use parlor_engine::companions::{Generator, PlannedTalk};
+use parlor_engine::companions::{Generator, PlannedConversation};
 use parlor_engine::sentiment;
 use parlor_model::{Dice, Household, Slug, World};
 use parlor_ports::companions::BulkLine;
@@ -52,12 +52,13 @@ impl Wording {
         &self,
         generator: &Generator,
         household: &Household,
-        talk: &PlannedTalk,
+        conversation: &PlannedConversation,
         dice: Dice,
     ) -> Vec<BulkLine> {
         let mut roll = dice.roll("words");
         let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
-        let companion = |index: usize| &household.companions[talk.participants[index].companion];
+        let companion =
+            |index: usize| &household.companions[conversation.participants[index].companion];
         let line = |cue: &parlor_model::Cue| {
             let me = companion(cue.speaker);
             let other = companion(cue.to);
@@ -65,7 +66,7 @@ impl Wording {
             let phrase = PhraseRequest {
                 act: cue.act,
                 tone: cue.tone,
-                topic: &talk.topic,
+                topic: &conversation.topic,
                 me: &me.name,
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
@@ -84,6 +85,6 @@ impl Wording {
                 sentiment: sentiment.unwrap_or(0.0),
             }
         };
-        talk.cues.iter().map(line).collect()
+        conversation.cues.iter().map(line).collect()
     }
 }

@@ -54,7 +54,7 @@ pub async fn work(
         store: Arc::clone(store),
         clock: Arc::clone(clock),
         agenda: Arc::new(producer.agenda(&pooled, run.at)),
-        had_first_talk: Arc::new(producer.had_first_talk(&**store, run).await?),
+        had_first_conversation: Arc::new(producer.had_first_conversation(&**store, run).await?),
         run: run.clone(),
         options,
         unclaimed: AtomicU64::new(run.planned.saturating_sub(run.tally.accounts)),
@@ -81,7 +81,7 @@ struct RunWork {
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     agenda: Arc<Agenda>,
-    had_first_talk: Arc<HashSet<AccountId>>,
+    had_first_conversation: Arc<HashSet<AccountId>>,
     run: GenerationRun,
     options: GenerationOptions,
     /// People not yet claimed, assuming that no other process works on the run.
@@ -180,10 +180,11 @@ impl RunWork {
         let producer = Arc::clone(&self.producer);
         let agenda = Arc::clone(&self.agenda);
         let run = self.run.clone();
-        let had_first_talk = Arc::clone(&self.had_first_talk);
+        let had_first_conversation = Arc::clone(&self.had_first_conversation);
         let decision = tokio::task::spawn_blocking(move || {
-            let decide =
-                |batch: &ClaimedBatch| producer.decide(&run, &agenda, batch, &had_first_talk);
+            let decide = |batch: &ClaimedBatch| {
+                producer.decide(&run, &agenda, batch, &had_first_conversation)
+            };
             batches.iter().map(decide).collect::<Vec<BatchResult>>()
         });
         let decided = self.timed("decide", decision).await;

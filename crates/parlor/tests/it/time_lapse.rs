@@ -48,7 +48,7 @@ fn a_simulated_day_has_complete_conversations_at_all_hours() {
 }
 
 #[test]
-fn the_same_seed_gives_the_same_talks_and_posts_of_bots() {
+fn the_same_seed_gives_the_same_conversations_and_posts_of_bots() {
     let args = "chatter --bots 30 --talks-per-hour 20 --hours 0.2 --seed";
     let (transcript, totals) = play(&format!("{args} 7"));
     assert!(

@@ -76,8 +76,8 @@ pub(crate) async fn directory(
         .filter(|_| has_more)
         .map(|bot| bot.name.to_string());
     let items = bots.into_iter().map(|bot| {
-        let talks = busy.get(bot.name.as_str()).copied().unwrap_or(0);
-        Bot::of(&world, bot, talks)
+        let conversations = busy.get(bot.name.as_str()).copied().unwrap_or(0);
+        Bot::of(&world, bot, conversations)
     });
     Ok(Json(BotList {
         items: items.collect(),

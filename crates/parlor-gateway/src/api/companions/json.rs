@@ -6,7 +6,7 @@ use parlor_engine::settings::friendship::Friendship;
 use parlor_engine::settings::runaway::Runaway as Rule;
 use parlor_model::{Companion, Household, Message, Mood as ModelMood, Tie};
 use parlor_ports::companions::{
-    MoodPoint, Notice, RecoveryRecord, RunawayRecord, TalkParticipant, TalkRecord,
+    ConversationParticipant, ConversationRecord, MoodPoint, Notice, RecoveryRecord, RunawayRecord,
 };
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -62,7 +62,7 @@ pub(crate) struct Talk {
 }
 
 impl Talk {
-    pub(crate) fn of(record: TalkRecord) -> Self {
+    pub(crate) fn of(record: ConversationRecord) -> Self {
         let participants = record.participants.into_iter();
         Self {
             id: record.conversation.id.0,
@@ -99,7 +99,7 @@ pub(crate) struct TalkPerson {
 }
 
 impl TalkPerson {
-    fn of(participant: TalkParticipant) -> Self {
+    fn of(participant: ConversationParticipant) -> Self {
         Self {
             creature_id: participant.companion,
             character: participant.character.to_string(),

@@ -129,7 +129,7 @@ pub(crate) async fn chatroom_conversations(
         note_visit(&app, world.name(), person.account);
     }
     let page = store
-        .talks(world.name(), person.account, after, limit)
+        .owned_conversations(world.name(), person.account, after, limit)
         .await?;
     Ok(Json(List::mapped(page, Talk::of)))
 }
@@ -152,14 +152,16 @@ pub(crate) async fn chatroom_conversation(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let store = &app.store;
-    let talk = store.talk(person.account, ConversationId(id)).await?;
-    let Some(talk) = talk else {
+    let record = store
+        .owned_conversation(person.account, ConversationId(id))
+        .await?;
+    let Some(record) = record else {
         let has_companions = |world: &parlor_model::World| world.mechanics.contains_key("group");
         app.refuse_if_archived(ConversationId(id), has_companions)
             .await?;
         return Err(unknown_conversation(id));
     };
-    etag::json(&headers, &Talk::of(talk))
+    etag::json(&headers, &Talk::of(record))
 }
 
 /// Mark a conversation as read
@@ -209,12 +211,16 @@ pub(crate) async fn mark_all_read(
     let world = CompanionWorld::of(&app, query.world.as_deref())?;
     let store = &app.store;
     let now = app.clock.now();
-    let talks = store
-        .talks(world.name(), person.account, None, UNREAD_MAX)
+    let records = store
+        .owned_conversations(world.name(), person.account, None, UNREAD_MAX)
         .await?;
-    for talk in talks.items.iter().filter(|talk| talk.read_at.is_none()) {
+    for record in records
+        .items
+        .iter()
+        .filter(|record| record.read_at.is_none())
+    {
         store
-            .mark_read(person.account, talk.conversation.id, now)
+            .mark_read(person.account, record.conversation.id, now)
             .await?;
     }
     let unread = store.unread(world.name(), person.account).await?;
@@ -379,7 +385,7 @@ pub(super) async fn moods_of(
         seen_at: None,
         companions: Vec::new(),
         ties: Vec::new(),
-        talks: Vec::new(),
+        past_conversations: Vec::new(),
     });
     let since = app.clock.now() - TimeDelta::days(TREND_DAYS);
     let points = store.mood_points(world.name(), owner, since).await?;

@@ -149,20 +149,20 @@ pub(crate) async fn choose_first(
         .ok_or_else(has_companions)?;
 
     // Read the moods first, so that the response shows the companions as they moved in, however
-    // soon their first talk is written.
+    // soon their first conversation is written.
     let moods = moods_of(&app, &world, person.account).await;
-    begin_first_talk(&app, &world, person.account).await;
+    begin_first_conversation(&app, &world, person.account).await;
     Ok((StatusCode::CREATED, Json(moods?)))
 }
 
 /// Starts a run for this person alone, so they need not wait for the next general run.
-async fn begin_first_talk(app: &AppState, world: &CompanionWorld, owner: AccountId) {
+async fn begin_first_conversation(app: &AppState, world: &CompanionWorld, owner: AccountId) {
     let run = NewCompanionRun {
         only: Some(owner),
         ..world.new_run(app, app.clock.now())
     };
     if let Err(error) = app.store.begin_run(&run).await {
-        tracing::warn!(world.name = %world.name(), %error, "the first talk of new companions was not started; they will talk in the next run");
+        tracing::warn!(world.name = %world.name(), %error, "the first conversation of new companions was not started; they will talk in the next run");
     }
 }
 

@@ -51,7 +51,7 @@ impl YearReport {
             ..Self::default()
         };
         for person in people {
-            report.add_talks(store, world, *person).await?;
+            report.add_conversations(store, world, *person).await?;
             let first = report.add_notices(store, *person).await?;
             let first = first.map(|first| (first - begun).num_days());
             report.first_runaway_days.extend(first);
@@ -76,7 +76,7 @@ impl YearReport {
         self.months.entry(name).or_default()
     }
 
-    async fn add_talks(
+    async fn add_conversations(
         &mut self,
         store: &dyn Store,
         world: &Slug,
@@ -84,11 +84,13 @@ impl YearReport {
     ) -> anyhow::Result<()> {
         let mut after = None;
         loop {
-            let page = store.talks(world, person, after, READ_AT_ONCE).await?;
-            for talk in &page.items {
-                let month = self.month(talk.conversation.created_at);
+            let page = store
+                .owned_conversations(world, person, after, READ_AT_ONCE)
+                .await?;
+            for record in &page.items {
+                let month = self.month(record.conversation.created_at);
                 month.conversations += 1;
-                month.conflicts += u32::from(talk.details.conflict);
+                month.conflicts += u32::from(record.details.conflict);
             }
             after = page.next;
             if after.is_none() {

@@ -36,11 +36,11 @@ impl BotConnection {
         subscription: Box<dyn Subscription>,
     ) {
         // However the connection ends, the bot's lease expires too unless it reconnects.
-        let _ = self.talk(frames, subscription).await;
+        let _ = self.exchange_frames(frames, subscription).await;
         let _ = self.sink.close().await;
     }
 
-    async fn talk(
+    async fn exchange_frames(
         &mut self,
         mut frames: SplitStream<WebSocket>,
         mut subscription: Box<dyn Subscription>,

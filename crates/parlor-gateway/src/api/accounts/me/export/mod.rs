@@ -36,7 +36,7 @@ pub(crate) use json::PersonExport;
 
 /// Page sizes for reading lists. Conversations are loaded with all their lines.
 const READ_AT_ONCE: u32 = 200;
-const TALKS_AT_ONCE: u32 = 50;
+const CONVERSATIONS_AT_ONCE: u32 = 50;
 /// Buffered output is sent once it reaches this size.
 const CHUNK_BYTES: usize = 64 << 10;
 /// Maximum number of chunks queued for a slow client.
@@ -121,8 +121,9 @@ impl ExportWriter {
         self.pages(notices, Notification::of).await?;
         self.begin("conversations");
         for home in &homes {
-            let talks = |after| store.talks(&home.world, owner, after, TALKS_AT_ONCE);
-            self.pages(talks, Talk::of).await?;
+            let conversations =
+                |after| store.owned_conversations(&home.world, owner, after, CONVERSATIONS_AT_ONCE);
+            self.pages(conversations, Talk::of).await?;
         }
 
         self.begin("characters");

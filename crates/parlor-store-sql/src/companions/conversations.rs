@@ -10,7 +10,7 @@ use crate::query::query;
 use crate::statement::statements;
 use parlor_model::{AccountId, Conversation, ConversationId, Message, Slug};
 use parlor_ports::PortResult;
-use parlor_ports::companions::{TalkParticipant, TalkRecord};
+use parlor_ports::companions::{ConversationParticipant, ConversationRecord};
 use parlor_ports::page::{Cursor, Page};
 use std::collections::HashMap;
 
@@ -20,11 +20,11 @@ const COLUMNS: &str =
     participants, topic, exchanges, carried, created_at, ended_at, details, read_at";
 
 decode_fields! {
-    TalkParticipant: companion, character, name, opinion, before, after;
+    ConversationParticipant: companion, character, name, opinion, before, after;
 }
 
 /// Without its participants and lines, which `complete` adds.
-impl DecodeRow for TalkRecord {
+impl DecodeRow for ConversationRecord {
     fn decode(row: &mut dyn ColumnReader) -> SqlResult<Self> {
         let (conversation, details, read_at) = DecodeRow::decode(row)?;
         Ok(Self {
@@ -61,7 +61,7 @@ pub(super) async fn list(
     owner: AccountId,
     after: Option<Cursor>,
     limit: u32,
-) -> PortResult<Page<TalkRecord>> {
+) -> PortResult<Page<ConversationRecord>> {
     let from = after.unwrap_or(Cursor::NEWEST);
     let list = query!(
         LIST,
@@ -71,7 +71,7 @@ pub(super) async fn list(
         from.minor,
         i64::from(limit) + 1
     );
-    let with_cursor = |(minor, record): (i64, TalkRecord)| {
+    let with_cursor = |(minor, record): (i64, ConversationRecord)| {
         let major = record.conversation.created_at.timestamp_micros();
         (Cursor { major, minor }, record)
     };
@@ -85,28 +85,37 @@ pub(super) async fn find(
     database: &dyn Database,
     owner: AccountId,
     id: ConversationId,
-) -> PortResult<Option<TalkRecord>> {
+) -> PortResult<Option<ConversationRecord>> {
     let mut found = database.row(DOING, query!(FIND, id, owner)).await?;
     complete(database, found.as_mut_slice()).await?;
     Ok(found)
 }
 
 /// Adds the participants and the lines.
-async fn complete(database: &dyn Database, records: &mut [TalkRecord]) -> PortResult<()> {
-    let talks: Vec<&Conversation> = records.iter().map(|record| &record.conversation).collect();
-    let from = talks.iter().map(|talk| talk.created_at).min();
-    let to = talks
+async fn complete(database: &dyn Database, records: &mut [ConversationRecord]) -> PortResult<()> {
+    let conversations: Vec<&Conversation> =
+        records.iter().map(|record| &record.conversation).collect();
+    let from = conversations
         .iter()
-        .map(|talk| talk.ended_at.unwrap_or(talk.created_at))
+        .map(|conversation| conversation.created_at)
+        .min();
+    let to = conversations
+        .iter()
+        .map(|conversation| conversation.ended_at.unwrap_or(conversation.created_at))
         .max();
-    let indexes: HashMap<ConversationId, usize> =
-        talks.iter().map(|talk| talk.id).zip(0..).collect();
+    let indexes: HashMap<ConversationId, usize> = conversations
+        .iter()
+        .map(|conversation| conversation.id)
+        .zip(0..)
+        .collect();
     let participants = query!(PARTICIPANTS, each(indexes.keys()));
-    for (talk, participant) in database
+    for (conversation, participant) in database
         .rows::<(ConversationId, _)>(DOING, participants)
         .await?
     {
-        records[indexes[&talk]].participants.push(participant);
+        records[indexes[&conversation]]
+            .participants
+            .push(participant);
     }
     let lines = query!(LINES, each(indexes.keys()), from, to);
     for line in database.rows::<Message>(DOING, lines).await? {
