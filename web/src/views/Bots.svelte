@@ -41,7 +41,7 @@
   }
 
   const guests = $derived(directory?.guests ?? null);
-  const talks = $derived(directory?.talks ?? null);
+  const conversations = $derived(directory?.conversations ?? null);
   const stats = $derived(directory?.stats ?? null);
   const figures = $derived([
     ['bots are there', directory?.count],
@@ -103,11 +103,11 @@
 
       <aside aria-labelledby="talks">
         <div class="tools"><h2 id="talks">Talking now</h2><a class="more" href={to.past(name)}>All conversations</a></div>
-        {#if talks?.length === 0}
+        {#if conversations?.length === 0}
           <p class="soft">Nobody at the moment.</p>
         {/if}
         <ul class="talks">
-          {#each talks ?? [] as conversation (conversation.id)}
+          {#each conversations ?? [] as conversation (conversation.id)}
             <li><Listen {conversation} /></li>
           {/each}
         </ul>

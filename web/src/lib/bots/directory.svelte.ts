@@ -10,15 +10,15 @@ const EVERY_MS = 2_000;
 /** Rows of a page. */
 export const PAGE = 50;
 /** Conversations listed beside the rows. */
-const TALKS = 12;
+const CONVERSATIONS_SHOWN = 12;
 /** How many conversations are fetched. Some of them are feeds, in which nobody talks to anybody. */
-const TALKS_ASKED = 50;
+const CONVERSATIONS_FETCHED = 50;
 /** How many samples of the bot count are kept: five minutes' worth. */
 const HISTORY = 150;
 
 export class Directory {
   guests = $state.raw<readonly Guest[] | null>(null);
-  talks = $state.raw<readonly Conversation[] | null>(null);
+  conversations = $state.raw<readonly Conversation[] | null>(null);
   stats = $state.raw<Stats | null>(null);
   /** How many bots there are in all. */
   count = $state<number | null>(null);
@@ -55,9 +55,9 @@ export class Directory {
       const { world } = this;
       const query = { world, name: this.#name, cursor: this.#after, limit: PAGE };
       try {
-        const [bots, talks, stats] = await Promise.all([
+        const [bots, conversations, stats] = await Promise.all([
           questions.directory(query),
-          questions.conversations({ world, status: 'ACTIVE', limit: TALKS_ASKED }),
+          questions.conversations({ world, status: 'ACTIVE', limit: CONVERSATIONS_FETCHED }),
           questions.stats(world),
         ]);
         if (request !== this.#latestRequest) return;
@@ -65,7 +65,7 @@ export class Directory {
         this.next = bots.nextCursor;
         this.count = bots.count;
         this.population = [...this.population, bots.count].slice(-HISTORY);
-        this.talks = talks.items.filter(({ kind }) => kind !== 'feed').slice(0, TALKS);
+        this.conversations = conversations.items.filter(({ kind }) => kind !== 'feed').slice(0, CONVERSATIONS_SHOWN);
         this.stats = stats;
         this.error = null;
       } catch (error) {

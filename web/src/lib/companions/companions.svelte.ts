@@ -9,9 +9,9 @@ import { uuid } from '../uuid';
 import { noteAlike } from './marks.svelte';
 
 type Schemas = components['schemas'];
-export type Talk = Schemas['Talk'];
-export type TalkPerson = Schemas['TalkPerson'];
-export type TalkLine = Schemas['TalkLine'];
+export type CompanionConversation = Schemas['Talk'];
+export type ConversationParticipant = Schemas['TalkPerson'];
+export type ConversationLine = Schemas['TalkLine'];
 export type Creature = Schemas['Creature'];
 export type Moods = Schemas['Moods'];
 export type Mood = Schemas['Mood'];
@@ -21,13 +21,13 @@ export type Notice = Schemas['Notification'];
 export type Candidate = Schemas['Candidate'];
 
 /** The conversation on the stage, and ten earlier ones. */
-const TALKS = 11;
+const CONVERSATIONS = 11;
 const NOTICES = 4;
 /**
  * How long to poll for a newcomer's first conversation. It starts soon after moving in, unless the
  * day's limit is reached.
  */
-const FIRST_TALK_MS_MAX = 15_000;
+const FIRST_CONVERSATION_MS_MAX = 15_000;
 const LOOK_EVERY_MS = 1_000;
 
 /** Cached for the life of the page, so that returning to the view is instant. */
@@ -47,7 +47,7 @@ export async function askCandidates(world: string): Promise<readonly Candidate[]
 }
 
 export class Companions {
-  talks = $state.raw<readonly Talk[]>([]);
+  conversations = $state.raw<readonly CompanionConversation[]>([]);
   runaways = $state.raw<readonly Runaway[]>([]);
   moods = $state.raw<Moods | null>(null);
   notices = $state.raw<readonly Notice[]>([]);
@@ -77,14 +77,14 @@ export class Companions {
   async load(): Promise<void> {
     const query = this.#query;
     try {
-      const [talks, runaways, moods, notices] = await Promise.all([
-        ask(client.GET('/api/chatroom/conversations', { params: { query: { ...query, limit: TALKS } } })),
+      const [conversations, runaways, moods, notices] = await Promise.all([
+        ask(client.GET('/api/chatroom/conversations', { params: { query: { ...query, limit: CONVERSATIONS } } })),
         ask(client.GET('/api/chatroom/runaways', { params: { query } })),
         ask(client.GET('/api/chatroom/moods', { params: { query } })),
         ask(client.GET('/api/notifications', { params: { query: { limit: NOTICES } } })),
       ]);
       noteAlike([...moods.companions, ...runaways.items]);
-      this.talks = talks.items;
+      this.conversations = conversations.items;
       this.runaways = runaways.items;
       this.moods = moods;
       this.notices = notices.items;
@@ -96,17 +96,17 @@ export class Companions {
   }
 
   /** Marks a conversation as read. */
-  async read(talk: Talk): Promise<void> {
-    if (talk.readAt) return;
+  async read(conversation: CompanionConversation): Promise<void> {
+    if (conversation.readAt) return;
     const at = new Date().toISOString();
-    this.talks = this.talks.map((one) => (one.id === talk.id ? { ...one, readAt: at } : one));
+    this.conversations = this.conversations.map((one) => (one.id === conversation.id ? { ...one, readAt: at } : one));
     try {
       const left = await ask(
-        client.POST('/api/chatroom/mark-read/{id}', { params: { path: { id: talk.id }, query: this.#query } }),
+        client.POST('/api/chatroom/mark-read/{id}', { params: { path: { id: conversation.id }, query: this.#query } }),
       );
       unread.count = left.unread;
     } catch (error) {
-      this.talks = this.talks.map((one) => (one.id === talk.id ? { ...one, readAt: null } : one));
+      this.conversations = this.conversations.map((one) => (one.id === conversation.id ? { ...one, readAt: null } : one));
       me.isSignedOutBy(error);
     }
   }
@@ -115,7 +115,7 @@ export class Companions {
   async readAll(): Promise<void> {
     unread.count = (await ask(client.POST('/api/chatroom/mark-read', { params: { query: this.#query } }))).unread;
     const at = new Date().toISOString();
-    this.talks = this.talks.map((one) => ({ ...one, readAt: one.readAt ?? at }));
+    this.conversations = this.conversations.map((one) => ({ ...one, readAt: one.readAt ?? at }));
   }
 
   /** Tries to win back a runaway; fails with a {@link Refusal} if the attempt could not be made. */
@@ -154,9 +154,9 @@ export class Companions {
   }
 
   async #settle(): Promise<void> {
-    const end = Date.now() + FIRST_TALK_MS_MAX;
-    const before = this.talks[0]?.id;
-    while (Date.now() < end && this.talks[0]?.id === before) {
+    const end = Date.now() + FIRST_CONVERSATION_MS_MAX;
+    const before = this.conversations[0]?.id;
+    while (Date.now() < end && this.conversations[0]?.id === before) {
       await new Promise((done) => setTimeout(done, LOOK_EVERY_MS));
       await this.load();
     }

@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { BODIES, EARS, HUES, looksOf, PATTERNS, SHADES, WEARS } from './avatar';
-import type { Talk } from './companions.svelte';
+import type { CompanionConversation } from './companions.svelte';
 import { markOf, marksFor, noteAlike } from './marks.svelte';
 import { Playback, READING_MS_MAX, READING_MS_MIN, readingMs, TYPING_MS } from './playback.svelte';
 import { sampleOf } from './sample';
 import { week, weekInWords } from './week';
 
-const talk = (texts: string[]): Talk =>
+const conversation = (texts: string[]): CompanionConversation =>
   ({
     id: 'one',
     messages: texts.map((text, i) => ({ id: `${i}`, order: i + 1, from: i % 2 ? 'Pip' : 'Ember', to: [], text, sentiment: 0 })),
-  }) as unknown as Talk;
+  }) as unknown as CompanionConversation;
 
 describe('the playback of a conversation', () => {
   beforeEach(() => vi.useFakeTimers());
@@ -18,7 +18,7 @@ describe('the playback of a conversation', () => {
 
   it('shows typing for a second before each line, then leaves time to read', () => {
     const ends = vi.fn();
-    const playback = new Playback(talk(['One.', 'Two.']), ends);
+    const playback = new Playback(conversation(['One.', 'Two.']), ends);
     playback.play();
     expect([playback.shown, playback.typing]).toEqual([0, 'Ember']);
     vi.advanceTimersByTime(TYPING_MS - 1);
@@ -35,7 +35,7 @@ describe('the playback of a conversation', () => {
 
   it('can be skipped, replayed, paused and resumed', () => {
     const ends = vi.fn();
-    const playback = new Playback(talk(['One.', 'Two.', 'Three.']), ends);
+    const playback = new Playback(conversation(['One.', 'Two.', 'Three.']), ends);
     playback.play();
     playback.skip();
     expect([playback.shown, playback.done, ends.mock.calls.length]).toEqual([3, true, 1]);

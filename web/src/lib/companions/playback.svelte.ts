@@ -1,7 +1,7 @@
 // Replays an earlier conversation: somebody types, the line appears, there is time to read it, and so on.
 // The outcome is shown at the end.
 
-import type { Talk, TalkLine } from './companions.svelte';
+import type { CompanionConversation, ConversationLine } from './companions.svelte';
 
 /** How long the typing indicator shows. */
 export const TYPING_MS = 1_000;
@@ -24,17 +24,17 @@ export class Playback {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(
-    readonly talk: Talk,
+    readonly conversation: CompanionConversation,
     readonly onend: () => void,
   ) {}
 
-  get lines(): readonly TalkLine[] {
-    return this.talk.messages.slice(0, this.shown);
+  get lines(): readonly ConversationLine[] {
+    return this.conversation.messages.slice(0, this.shown);
   }
 
   /** All lines have been played. */
   get done(): boolean {
-    return this.shown >= this.talk.messages.length;
+    return this.shown >= this.conversation.messages.length;
   }
 
   /** Whose line is being read. */
@@ -61,7 +61,7 @@ export class Playback {
   /** Skips to the end. */
   skip(): void {
     this.#stop();
-    this.shown = this.talk.messages.length;
+    this.shown = this.conversation.messages.length;
     this.onend();
   }
 
@@ -70,7 +70,7 @@ export class Playback {
   }
 
   #next(): void {
-    const line = this.talk.messages[this.shown];
+    const line = this.conversation.messages[this.shown];
     if (!line) {
       this.skip();
       return;
@@ -79,7 +79,7 @@ export class Playback {
     this.#timer = setTimeout(() => this.#say(line), TYPING_MS);
   }
 
-  #say(line: TalkLine): void {
+  #say(line: ConversationLine): void {
     this.typing = null;
     this.shown += 1;
     this.#timer = setTimeout(() => this.#next(), readingMs(line.text));

@@ -1,13 +1,13 @@
 // A sample nest for people who have none yet: a conversation made up from what a world's kinds like and
 // dislike. Real conversations are private to their owners.
 
-import type { Candidate, Mood, Talk } from './companions.svelte';
+import type { Candidate, Mood, CompanionConversation } from './companions.svelte';
 
 /**
  * Picks a kind that likes a topic, one that dislikes it, and a third. Each `round` picks a
  * different three.
  */
-export function sampleOf(world: string, kinds: readonly Candidate[], round: number): Talk | null {
+export function sampleOf(world: string, kinds: readonly Candidate[], round: number): CompanionConversation | null {
   const turned = kinds.map((_, at) => kinds[(at + round * 5) % kinds.length]).filter((kind) => kind !== undefined);
   const [fan, ...others] = turned;
   if (!fan || others.length === 0) return null;

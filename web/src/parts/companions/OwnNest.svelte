@@ -3,7 +3,7 @@
   import { tick, untrack } from 'svelte';
   import { plainly } from '../../lib/api/plain';
   import { clock } from '../../lib/clock.svelte';
-  import type { Companions, Talk } from '../../lib/companions/companions.svelte';
+  import type { Companions, CompanionConversation } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
   import { ago, fullTime, names, plural } from '../../lib/format';
   import { router } from '../../lib/router.svelte';
@@ -37,7 +37,7 @@
   let loadedAt = 0;
 
   const part = $derived((Object.keys(PARTS) as Part[]).find((one) => one === router.query.get('show')) ?? 'latest');
-  const newest = $derived(owned.talks[0] ?? null);
+  const newest = $derived(owned.conversations[0] ?? null);
   const atHome = $derived(owned.moods?.companions ?? []);
   const isEmpty = $derived(atHome.length === 0 && owned.runaways.length === 0 && newest === null);
   /** No companion has anybody to talk to. */
@@ -50,7 +50,7 @@
   });
   // The conversation in the URL, or else the latest, plays automatically once.
   $effect(() => {
-    const first = owned.talks.find(({ id }) => id === router.query.get('talk')) ?? newest;
+    const first = owned.conversations.find(({ id }) => id === router.query.get('talk')) ?? newest;
     if (first && part === 'latest') untrack(() => playback === null && play(first));
   });
   // While it can't be seen, playback pauses and doesn't count as heard.
@@ -82,14 +82,14 @@
   /**
    * Puts a conversation on the stage. With reduced motion, the user sees all of it at once, unless they ask to play it.
    */
-  function play(wanted: Talk, isAsked = false): void {
+  function play(wanted: CompanionConversation, isAsked = false): void {
     playback?.leave();
     playback = new Playback(wanted, () => void owned.read(wanted));
     if (theme.calm && !isAsked) playback.skip();
     else playback.play();
   }
 
-  async function again(wanted: Talk): Promise<void> {
+  async function again(wanted: CompanionConversation): Promise<void> {
     play(wanted, true);
     show('latest');
     await tick();
@@ -104,15 +104,15 @@
 
 {#snippet latest()}
   {#if playback && !(isLonely && owned.settling)}
-    {@const { talk } = playback}
+    {@const { conversation } = playback}
     {#key playback}
       <Player {playback}>
         {#snippet about()}
-          {OPENINGS[talk.about] ?? 'They talked about it'}
-          <time datetime={talk.createdAt} title={fullTime(talk.createdAt)}>{ago(talk.createdAt, clock.now)}</time>
+          {OPENINGS[conversation.about] ?? 'They talked about it'}
+          <time datetime={conversation.createdAt} title={fullTime(conversation.createdAt)}>{ago(conversation.createdAt, clock.now)}</time>
         {/snippet}
-        <JoinIn world={talk.world} target={{ conversation: talk.id }} where="with {names(talk.participants.map(({ name }) => name))}" />
-        {#if newest && newest.id !== talk.id}<button type="button" class="button small" onclick={() => again(newest)}>To the latest</button>{/if}
+        <JoinIn world={conversation.world} target={{ conversation: conversation.id }} where="with {names(conversation.participants.map(({ name }) => name))}" />
+        {#if newest && newest.id !== conversation.id}<button type="button" class="button small" onclick={() => again(newest)}>To the latest</button>{/if}
       </Player>
     {/key}
   {:else if isLonely}
@@ -159,7 +159,7 @@
           {#if part === 'latest' || isEmpty}
             {@render latest()}
           {:else if part === 'before'}
-            <Past talks={owned.talks.slice(1)} onopen={(one) => void owned.read(one)} onplay={again}>
+            <Past conversations={owned.conversations.slice(1)} onopen={(one) => void owned.read(one)} onplay={again}>
               {#if unheard > 0}<p class="all"><button type="button" class="button small" onclick={readAll}>Mark all as heard</button></p>{/if}
               {#if failure}<p class="all" role="alert">{failure}</p>{/if}
             </Past>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import Play from '@lucide/svelte/icons/play';
   import type { Snippet } from 'svelte';
-  import type { Talk } from '../../lib/companions/companions.svelte';
+  import type { CompanionConversation } from '../../lib/companions/companions.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, names, plural } from '../../lib/format';
   import Avatar from './Avatar.svelte';
@@ -9,40 +9,40 @@
   import Upshot from './Upshot.svelte';
 
   interface Props {
-    talks: readonly Talk[];
-    onopen: (talk: Talk) => void;
-    onplay: (talk: Talk) => void;
+    conversations: readonly CompanionConversation[];
+    onopen: (conversation: CompanionConversation) => void;
+    onplay: (conversation: CompanionConversation) => void;
     /** Content shown below the heading. */
     children: Snippet;
   }
-  let { talks, onopen, onplay, children }: Props = $props();
+  let { conversations, onopen, onplay, children }: Props = $props();
 </script>
 
 <section class="past" aria-labelledby="past-title">
   <h2 id="past-title">What they said before</h2>
   {@render children()}
-  {#if talks.length === 0}
+  {#if conversations.length === 0}
     <p class="soft">Nothing yet. This is where their conversations are kept.</p>
   {/if}
   <ul class="talks">
-    {#each talks as talk (talk.id)}
+    {#each conversations as conversation (conversation.id)}
       <li>
-        <details ontoggle={(event) => event.currentTarget.open && onopen(talk)}>
+        <details ontoggle={(event) => event.currentTarget.open && onopen(conversation)}>
           <summary>
-            <span class="faces">{#each talk.participants as person (person.creatureId)}<Avatar world={talk.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="2.25rem" />{/each}</span>
-            <span class="about two-lines">{talk.topic}</span>
+            <span class="faces">{#each conversation.participants as person (person.creatureId)}<Avatar world={conversation.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="2.25rem" />{/each}</span>
+            <span class="about two-lines">{conversation.topic}</span>
             <span class="soft small">
-              {#if !talk.readAt}<b class="new">new</b>{/if}
-              <span>{names(talk.participants.map(({ name }) => name))}</span>
-              <span>{talk.conflict ? 'fell out' : 'got on'}</span>
-              <time datetime={talk.createdAt} title={fullTime(talk.createdAt)}>{ago(talk.createdAt, clock.now)}</time>
+              {#if !conversation.readAt}<b class="new">new</b>{/if}
+              <span>{names(conversation.participants.map(({ name }) => name))}</span>
+              <span>{conversation.conflict ? 'fell out' : 'got on'}</span>
+              <time datetime={conversation.createdAt} title={fullTime(conversation.createdAt)}>{ago(conversation.createdAt, clock.now)}</time>
             </span>
           </summary>
           <div class="inside">
-            <Script {talk} lines={talk.messages} over />
-            <Upshot {talk} />
-            <button type="button" class="button small" onclick={() => onplay(talk)}>
-              <Play size={16} aria-hidden="true" /> Play its {plural(talk.messages.length, 'line')} again
+            <Script {conversation} lines={conversation.messages} over />
+            <Upshot {conversation} />
+            <button type="button" class="button small" onclick={() => onplay(conversation)}>
+              <Play size={16} aria-hidden="true" /> Play its {plural(conversation.messages.length, 'line')} again
             </button>
           </div>
         </details>

@@ -4,8 +4,8 @@
 
   let { playback }: { playback: Playback } = $props();
 
-  const { talk, done } = $derived(playback);
-  const people = $derived(talk.participants.map((one) => ({ ...one, mood: done ? one.moodAfter : one.moodBefore, isMoved: done && one.moodAfter !== one.moodBefore })));
+  const { conversation, done } = $derived(playback);
+  const people = $derived(conversation.participants.map((one) => ({ ...one, mood: done ? one.moodAfter : one.moodBefore, isMoved: done && one.moodAfter !== one.moodBefore })));
 </script>
 
-<Scene world={talk.world} {people} speaker={playback.speaker} typing={playback.typing} at={Date.parse(talk.createdAt)} coins={done ? talk.coins : 0} />
+<Scene world={conversation.world} {people} speaker={playback.speaker} typing={playback.typing} at={Date.parse(conversation.createdAt)} coins={done ? conversation.coins : 0} />

@@ -19,7 +19,7 @@
 
   let log: HTMLElement | undefined = $state();
 
-  const { talk } = $derived(playback);
+  const { conversation } = $derived(playback);
   const isOver = $derived(playback.done && !playback.running);
   const toggle = $derived.by(() => {
     if (playback.running) return { Icon: Pause, name: 'Pause', act: () => playback.pause() };
@@ -38,7 +38,7 @@
 <section class="player" aria-labelledby="stage-title">
   <div class="bar">
     <div class="titles">
-      <h2 id="stage-title" tabindex="-1">{talk.topic}</h2>
+      <h2 id="stage-title" tabindex="-1">{conversation.topic}</h2>
       <p class="soft">{@render about()}</p>
     </div>
     <div class="controls">
@@ -50,8 +50,8 @@
   <!-- Screen readers announce it line by line, and it scrolls by keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <div class="log" bind:this={log} tabindex="0" role="log" aria-label="What they say">
-    <Script {talk} lines={playback.lines} typing={playback.typing} over={isOver} />
-    {#if isOver}<div class="end"><Upshot {talk} /></div>{/if}
+    <Script {conversation} lines={playback.lines} typing={playback.typing} over={isOver} />
+    {#if isOver}<div class="end"><Upshot {conversation} /></div>{/if}
   </div>
 </section>
 

@@ -24,8 +24,8 @@
   let round = $state(0);
   let opened = $state<'new' | 'known' | null>(null);
 
-  const talk = $derived(kinds && sampleOf(world.name, kinds, round));
-  const playback = $derived(talk && new Playback(talk, () => undefined));
+  const conversation = $derived(kinds && sampleOf(world.name, kinds, round));
+  const playback = $derived(conversation && new Playback(conversation, () => undefined));
 
   $effect(() => {
     if (kinds !== null) return;

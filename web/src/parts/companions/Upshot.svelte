@@ -1,22 +1,22 @@
 <script lang="ts">
   import MoveRight from '@lucide/svelte/icons/move-right';
   import { LEVEL } from '../../lib/companions/week';
-  import type { Talk } from '../../lib/companions/companions.svelte';
+  import type { CompanionConversation } from '../../lib/companions/companions.svelte';
   import Avatar from './Avatar.svelte';
   import MoodMark from './MoodMark.svelte';
 
-  let { talk, level = 3 }: { talk: Talk; level?: 3 | 4 } = $props();
-  const words = $derived(talk.conflict ? 'They fell out' : 'They got on');
+  let { conversation, level = 3 }: { conversation: CompanionConversation; level?: 3 | 4 } = $props();
+  const words = $derived(conversation.conflict ? 'They fell out' : 'They got on');
 </script>
 
 <!-- The outcome of a conversation. -->
-<div class="upshot" class:conflict={talk.conflict}>
+<div class="upshot" class:conflict={conversation.conflict}>
   <svelte:element this={`h${level}`} class="title">{words}</svelte:element>
   <ul class="moods">
-    {#each talk.participants as person (person.creatureId)}
+    {#each conversation.participants as person (person.creatureId)}
       {@const step = LEVEL[person.moodAfter] - LEVEL[person.moodBefore]}
       <li class:up={step > 0} class:down={step < 0}>
-        <Avatar world={talk.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="3rem" />
+        <Avatar world={conversation.world} character={person.character} creature={person.creatureId} mood={person.moodAfter} size="3rem" />
         <span class="who">{person.name}</span>
         <span class="step">
           {#if step === 0}
