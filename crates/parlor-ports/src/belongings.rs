@@ -30,10 +30,10 @@ pub struct KeptAttempt {
     pub at: DateTime<Utc>,
 }
 
-/// Reads the other data stored about a person.
+/// Reads the data about a person that only their export needs.
 #[async_trait]
 #[delegable]
-pub trait Belongings: Send + Sync {
+pub trait PersonExportStore: Send + Sync {
     /// The worlds in which somebody has companions, by name, including those that no server runs now.
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>>;
 

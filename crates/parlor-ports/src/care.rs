@@ -20,9 +20,10 @@ pub struct CareContext {
     pub earlier: Vec<String>,
 }
 
+/// Stores each person's stretch of care.
 #[async_trait]
 #[delegable]
-pub trait CareStretches: Send + Sync {
+pub trait CareStore: Send + Sync {
     /// Reads the context of a person's next line. `talk` is a room, or one of their chats.
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext>;
 

@@ -2,17 +2,17 @@
 //! that generate all of it.
 //!
 //! # How a run is resumed
-//! [`Generation::begin_run`] splits a world's households into batches, in the order of their owners' ids. A worker
-//! *claims* batches for a while ([`Generation::claim_batches`]), decides what happens to their households, and
-//! *commits* them whole ([`Generation::commit_batches`]), each under the guard that nobody has committed it before.
+//! [`CompanionRunStore::begin_run`] splits a world's households into batches, in the order of their owners' ids. A worker
+//! *claims* batches for a while ([`CompanionRunStore::claim_batches`]), decides what happens to their households, and
+//! *commits* them whole ([`CompanionRunStore::commit_batches`]), each under the guard that nobody has committed it before.
 //! An expired claim goes to another worker, so a batch may be decided twice but is written once.
 
 mod runs;
 
 pub use self::runs::{
     BatchResult, BulkConversation, BulkLine, BulkOutcome, ClaimedBatch, CompanionChange,
-    Generation, GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState, RunStatus,
-    RunTotals, TopicStore,
+    CompanionRunStore, GenerationRun, HouseholdResult, NewCompanionRun, NewRunaway, PoolState,
+    RunStatus, RunTotals, TopicStore,
 };
 use crate::error::PortResult;
 use crate::page::{Cursor, Page};

@@ -11,7 +11,7 @@ use parlor_model::world::Pace;
 /// follows them from the next line on.
 #[async_trait]
 #[delegable]
-pub trait Pacing: Send + Sync {
+pub trait PaceStore: Send + Sync {
     /// Sets a world's pace and logs it if that is a change. Durable when it returns; the same pace again changes
     /// nothing.
     async fn set_pace(&self, world: &Slug, pace: Pace, now: DateTime<Utc>) -> PortResult<()>;

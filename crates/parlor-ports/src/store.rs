@@ -3,23 +3,23 @@
 //!
 //! The traits are split by their users. [`StepStore`] is the workers' hot path, [`OutboxStore`] serves the relay,
 //! [`ConversationStore`] readers, [`Changes`] the live view, and [`StoreAdmin`] and [`Inspection`] operators.
-//! [`Recall`] finds old lines, [`Pacing`] holds the pace that people set, [`Presence`] the running roles,
+//! [`Recall`] finds old lines, [`PaceStore`] holds the pace that people set, [`Presence`] the running roles,
 //! [`UsageStore`] language model usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running
 //! world, [`AccountStore`] people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions
-//! they own, [`Generation`] the runs in which those talk, [`TravelStore`] where everybody is, and [`Belongings`]
-//! people's other data. A store implements them all; [`Store`] combines them.
+//! they own, [`CompanionRunStore`] the runs in which those talk, [`TravelStore`] where everybody is, and
+//! [`PersonExportStore`] the remaining data for a person's export. A store implements them all; [`Store`] combines them.
 
 pub use crate::bus::StoreIdentity;
 pub use crate::scene::{SceneRecord, SceneRequest};
 
 use crate::accounts::AccountStore;
 use crate::archive::Archive;
-use crate::belongings::Belongings;
+use crate::belongings::PersonExportStore;
 use crate::bus::DeadLetter;
-use crate::care::CareStretches;
+use crate::care::CareStore;
 use crate::catalogue::Catalogue;
 use crate::check_ins::CheckIns;
-use crate::companions::{Companions, Generation, TopicStore};
+use crate::companions::{CompanionRunStore, Companions, TopicStore};
 use crate::directory::{BotActivity, Directory};
 use crate::error::PortResult;
 use crate::facts::FactStore;
@@ -31,7 +31,7 @@ use crate::issuers::IssuerStore;
 use crate::keys::ApiKeys;
 use crate::memories::Memories;
 use crate::notebook::Notebooks;
-use crate::pacing::Pacing;
+use crate::pacing::PaceStore;
 use crate::page::{Cursor, Page};
 use crate::past_lines::PastLines;
 use crate::presence::Presence;
@@ -353,19 +353,19 @@ pub trait Store:
     + StoreAdmin
     + UsageStore
     + Recall
-    + Pacing
+    + PaceStore
     + Presence
     + Inspection
     + ApiKeys
     + Catalogue
     + Companions
-    + Generation
+    + CompanionRunStore
     + TopicStore
     + AccountStore
     + Sessions
     + SessionAppends
     + SessionEdits
-    + CareStretches
+    + CareStore
     + Memories
     + PastLines
     + Notebooks
@@ -383,7 +383,7 @@ pub trait Store:
     + RetentionStore
     + SizeSamples
     + IssuerStore
-    + Belongings
+    + PersonExportStore
     + RoomStore
     + Witnesses
 {

@@ -48,8 +48,8 @@ macro_rules! shared_ports {
     ($store:ty) => {
         $crate::shared_ports! { $store:
             accounts::AccountStore,
-            belongings::Belongings,
-            care::CareStretches,
+            belongings::PersonExportStore,
+            care::CareStore,
             catalogue::Catalogue,
             check_ins::CheckIns,
             companions::Companions,

@@ -28,7 +28,7 @@ use parlor_ports::bus::{
 };
 use parlor_ports::chat::ChatError;
 use parlor_ports::director::{Director, DirectorError, MoveWish, StartRequest, StartResult};
-use parlor_ports::pacing::Pacing;
+use parlor_ports::pacing::PaceStore;
 use parlor_ports::presence::Presence;
 use parlor_ports::quota::RequestQuota;
 use parlor_ports::recall::Recall;
@@ -309,7 +309,7 @@ impl Director for House {
     }
 
     async fn set_pace(&self, world: &Slug, pace: Pace) -> Result<(), DirectorError> {
-        Ok(Pacing::set_pace(self, world, pace, noon()).await?)
+        Ok(PaceStore::set_pace(self, world, pace, noon()).await?)
     }
 
     async fn begin_run(&self, _: &Slug, key: Uuid) -> Result<RunId, DirectorError> {

@@ -16,7 +16,7 @@ use parlor_model::{
     LatencyBreakdown, Message, NewMessage, OutboxRow,
 };
 use parlor_ports::directory::Directory;
-use parlor_ports::pacing::Pacing;
+use parlor_ports::pacing::PaceStore;
 use parlor_ports::presence::{DesiredState, Presence};
 use parlor_ports::store::StoreAdmin;
 use serde_json::{Value, json};

@@ -222,9 +222,10 @@ pub enum BulkOutcome {
     Stale,
 }
 
+/// Stores the runs in which companions talk, their batches and their results.
 #[async_trait]
 #[delegable]
-pub trait Generation: Send + Sync {
+pub trait CompanionRunStore: Send + Sync {
     /// Creates trial accounts that nobody can sign in to, each with companions. Ids that already exist are skipped.
     async fn seed_households(
         &self,

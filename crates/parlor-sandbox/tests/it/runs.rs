@@ -4,7 +4,9 @@ use chrono::{DateTime, TimeDelta, Utc};
 use parlor_dialect::registry;
 use parlor_model::world::Schedule;
 use parlor_model::{AccountId, Clock, ManualClock, Mood, Slug, World};
-use parlor_ports::companions::{Companions, Generation, NewCompanion, NewCompanionRun, RunStatus};
+use parlor_ports::companions::{
+    CompanionRunStore, Companions, NewCompanion, NewCompanionRun, RunStatus,
+};
 use parlor_ports::store::StoreAdmin;
 use parlor_sandbox::Scenario;
 use parlor_store_sqlite::{SqliteOptions, SqliteStore};

@@ -12,7 +12,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{AccountId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanion,
+    BatchResult, BulkOutcome, ClaimedBatch, CompanionRunStore, GenerationRun, NewCompanion,
     NewCompanionRun, RunTotals,
 };
 use sqlx::postgres::PgRow;
@@ -85,7 +85,7 @@ WHERE l.holder = excluded.holder OR l.held_until < $3
 RETURNING true";
 
 #[async_trait]
-impl Generation for PostgresStore {
+impl CompanionRunStore for PostgresStore {
     async fn seed_households(
         &self,
         world: &Slug,

@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::world::Pace;
 use parlor_ports::PortResult;
-use parlor_ports::pacing::Pacing;
+use parlor_ports::pacing::PaceStore;
 
 /// Returns no row if nothing changes.
 const SET_SQL: &str = "
@@ -21,7 +21,7 @@ INSERT INTO happenings (xact, seq, world, what, carried, logged_at, pace)
 VALUES (pg_current_xact_id(), nextval('change_batches') * 65536, $1, 'paced', 0, $2, $3)";
 
 #[async_trait]
-impl Pacing for PostgresStore {
+impl PaceStore for PostgresStore {
     async fn set_pace(&self, world: &Slug, pace: Pace, now: DateTime<Utc>) -> PortResult<()> {
         self.with_transaction("can't set a pace", |mut transaction| async move {
             lock_world(&mut transaction, world).await?;

@@ -5,7 +5,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::world::Topic;
 use parlor_model::{AccountId, Mood, Slug};
 use parlor_ports::companions::TopicStore;
-use parlor_ports::companions::{Generation, NewCompanion};
+use parlor_ports::companions::{CompanionRunStore, NewCompanion};
 use parlor_ports::store::StoreAdmin;
 use sqlx::{AssertSqlSafe, PgConnection};
 use uuid::Uuid;

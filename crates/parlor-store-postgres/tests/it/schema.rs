@@ -4,7 +4,7 @@ use crate::fixture::{START, apply, conversation, now, open, say, say_at};
 use crate::place::Place;
 use chrono::{DateTime, Datelike, Months, Utc};
 use parlor_model::{ManualClock, Slug};
-use parlor_ports::companions::{Generation, NewCompanionRun};
+use parlor_ports::companions::{CompanionRunStore, NewCompanionRun};
 use parlor_ports::store::{Changes, ConversationStore, MessageCursor, StoreAdmin};
 use parlor_store_postgres::PostgresStore;
 use sqlx::PgConnection;

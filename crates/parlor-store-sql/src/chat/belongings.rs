@@ -10,7 +10,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
-use parlor_ports::belongings::{Belongings, Home, KeptAttempt};
+use parlor_ports::belongings::{Home, KeptAttempt, PersonExportStore};
 use parlor_ports::page::{Cursor, Page};
 use uuid::Uuid;
 
@@ -31,7 +31,7 @@ statements! {
 }
 
 #[async_trait]
-impl Belongings for dyn Database {
+impl PersonExportStore for dyn Database {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
         const DOING: &str = "list the worlds of somebody's companions";
         let mut homes = Vec::new();

@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::care::CareStretch;
 use parlor_model::{ConversationId, SpeakerRole};
 use parlor_ports::PortResult;
-use parlor_ports::care::{CareContext, CareStretches, SENTENCE_LINES_MAX};
+use parlor_ports::care::{CareContext, CareStore, SENTENCE_LINES_MAX};
 use uuid::Uuid;
 
 statements! {
@@ -36,7 +36,7 @@ statements! {
 }
 
 #[async_trait]
-impl CareStretches for dyn Database {
+impl CareStore for dyn Database {
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext> {
         let mut found = self.care_contexts(&[(account, talk)]).await?;
         Ok(found.pop().unwrap_or_default())

@@ -14,7 +14,7 @@ use chrono::{DateTime, Utc};
 use parlor_model::{AccountId, Household, PastConversation, Slug, Tie};
 use parlor_ports::PortResult;
 use parlor_ports::companions::{
-    BatchResult, BulkOutcome, ClaimedBatch, Generation, GenerationRun, NewCompanion,
+    BatchResult, BulkOutcome, ClaimedBatch, CompanionRunStore, GenerationRun, NewCompanion,
     NewCompanionRun, RunTotals,
 };
 use rusqlite::{Connection, Params, Row};
@@ -73,7 +73,7 @@ pub(crate) fn households_query() -> String {
 type BatchRange = (u32, Uuid, Uuid);
 
 #[async_trait]
-impl Generation for SqliteStore {
+impl CompanionRunStore for SqliteStore {
     async fn seed_households(
         &self,
         world: &Slug,

@@ -12,12 +12,12 @@ use chrono::{DateTime, Utc};
 use parlor_model::Slug;
 use parlor_model::world::Pace;
 use parlor_ports::PortResult;
-use parlor_ports::pacing::Pacing;
+use parlor_ports::pacing::PaceStore;
 use rusqlite::Row;
 use std::time::Duration;
 
 #[async_trait]
-impl Pacing for SqliteStore {
+impl PaceStore for SqliteStore {
     async fn set_pace(&self, world: &Slug, pace: Pace, now: DateTime<Utc>) -> PortResult<()> {
         if let Some(ephemeral) = &self.ephemeral {
             ephemeral.set_pace(world, pace);
