@@ -144,79 +144,32 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     let faults = purpose
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
-    let wait = settings.wait.duration();
-    let store = resolve::waiting(wait, || {
-        resolve::store_of_server(&settings, clock.clone(), faults.clone())
-    })
-    .await?;
+    let store = open_store(&settings, &clock, faults.as_ref()).await?;
     migrate(&*store, purpose.no_migrate).await?;
     let retention = config.retention_policy(&*store).await?;
 
-    let is_old_store = store.predates_guests().await?;
-    for (world, name) in files.iter_mut().zip(purpose.worlds) {
-        // An upgrade brings new bundled worlds, and must not admit guests on its own.
-        let may_invite = !(is_old_store && worlds::is_bundled(name));
-        prepare(world, &settings, &*store, may_invite)?;
-    }
+    prepare_all(&mut files, purpose.worlds, &settings, &*store).await?;
     record_retention(&retention, &*store, &files, &*clock).await;
     warn_of_changed_issuer(&settings, &*store).await?;
 
-    let mut casts = Casts::of(files.clone());
-    let mut worlds = files.clone();
-    let with_bots = worlds.iter().find(|world| world.has_bots());
-    if let (Some(world), Some(_)) = (with_bots, purpose.record) {
-        bail!(
-            "'{}' can't be recorded: its bots join and leave at any time",
-            world.name
-        );
+    if purpose.record.is_some() {
+        check_recordable(&files)?;
     }
 
+    let mut casts = Casts::of(files.clone());
+    let mut worlds = files.clone();
     // A recording holds its world's files, but neither the catalogue nor what people say to characters.
     let grows = purpose.record.is_none() || files.iter().all(|world| world.has_chat());
     if grows {
-        for grown in casts.read(&*store, clock.now()).await? {
-            if let Some(world) = worlds.iter_mut().find(|world| world.name == grown.name) {
-                *world = grown;
-            }
-        }
+        replace_worlds(&mut worlds, casts.read(&*store, clock.now()).await?);
     }
 
-    let mut bus = resolve::waiting(wait, || resolve::bus(&settings, &store, clock.clone())).await?;
-    if let Some(switches) = faults {
-        bus = Arc::new(FaultyBus::new(bus, switches));
+    let bus = connect_bus(&settings, &store, &clock, faults).await?;
+    if purpose.has_faults {
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
-
-    if purpose.apart && settings.rooms_by_mind && settings.cache == "memory" {
-        bail!(
-            "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
-             --cache redis://host:6379"
-        );
-    }
-    if purpose.apart && !(bus.capabilities().shared && store.is_shared()) {
-        bail!(
-            "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \
-             or kafka://.. and --store postgres://.. (now: {} and {})",
-            bus.capabilities().name,
-            store.name()
-        );
-    }
-    for world in &worlds {
-        fits(world, bus.capabilities())?;
-    }
-    let for_people = worlds.iter().find(|world| world.has_chat());
-    if let Some(world) = for_people
-        && purpose.apart
-        && !cache.capabilities().shared
-    {
-        bail!(
-            "roles of '{}' can only run apart with a cache that processes share: set --cache \
-             redis://.. (now: {})",
-            world.name,
-            cache.capabilities().name
-        );
-    }
+    check_backends(purpose.apart, &settings, &worlds, &*bus, &*store, &*cache)?;
 
     ownership::claim(&*bus, &*store, &worlds).await?;
     for (world, own) in worlds.iter_mut().zip(&files) {
@@ -227,17 +180,7 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
 
-    let recorded = purpose.record.map_or(Ok(None), recording::header_in)?;
-    if let Some(recorded) = &recorded {
-        for world in &mut worlds {
-            *world = recording::as_recorded(world.clone(), recorded.recording);
-        }
-    }
-    let seeds: Vec<_> = match &recorded {
-        Some(header) => vec![header.seed; worlds.len()],
-        None => worlds.iter().map(|w| seed_of(&settings, w)).collect(),
-    };
-
+    let seeds = resume_or_seed(&mut worlds, &settings, purpose.record)?;
     let recast = recast(
         &settings,
         &worlds,
@@ -250,22 +193,9 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
 
     let mut recorder = None;
     if let Some(path) = purpose.record {
-        let [name] = purpose.worlds else {
-            bail!("--record takes one world: start a server of its own for each");
-        };
-        let world = worlds::load_with_files(name)?;
         let seed = seeds.first().copied().unwrap_or_default();
-        let header = recording::header("up", &world, seed, pace_of(&settings, &world.world));
-        let runtime = runtimes.pop().context("there is no world")?;
-        let (opened, runtime) = recording::begin(path, &header, runtime)?;
-        if !opened.goes_on_in(&*store).await? {
-            bail!(
-                "'{}' holds a run of another store, or of this one before it was deleted or restored: \
-                 name another file, or start with the store of that run (--data-dir, --store)",
-                path.display()
-            );
-        }
-        runtimes.push(runtime);
+        let opened = begin_recording(path, purpose.worlds, &settings, seed, &mut runtimes)?;
+        check_same_store(&opened, path, &*store).await?;
         recorder = Some(opened);
     }
 
@@ -326,6 +256,161 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         retention,
         _lock: lock,
     })
+}
+
+/// Opens the store, and waits for it if it can't be reached yet.
+async fn open_store(
+    settings: &Settings,
+    clock: &Arc<dyn Clock>,
+    faults: Option<&Arc<FaultSwitches>>,
+) -> anyhow::Result<Arc<dyn Store>> {
+    let open = || resolve::store_of_server(settings, clock.clone(), faults.cloned());
+    resolve::waiting(settings.wait.duration(), open).await
+}
+
+/// Connects to the bus, and waits for it if it can't be reached yet.
+async fn connect_bus(
+    settings: &Settings,
+    store: &Arc<dyn Store>,
+    clock: &Arc<dyn Clock>,
+    faults: Option<Arc<FaultSwitches>>,
+) -> anyhow::Result<Arc<dyn Bus>> {
+    let connect = || resolve::bus(settings, store, clock.clone());
+    let mut bus = resolve::waiting(settings.wait.duration(), connect).await?;
+    if let Some(switches) = faults {
+        bus = Arc::new(FaultyBus::new(bus, switches));
+    }
+    Ok(bus)
+}
+
+/// Calls [`prepare`] for the worlds that a process starts with. `names` are the names or paths that they were loaded by.
+async fn prepare_all(
+    worlds: &mut [Arc<World>],
+    names: &[String],
+    settings: &Settings,
+    store: &dyn Store,
+) -> anyhow::Result<()> {
+    let is_old_store = store.predates_guests().await?;
+    for (world, name) in worlds.iter_mut().zip(names) {
+        // An upgrade brings new bundled worlds, and must not admit guests on its own.
+        let may_invite = !(is_old_store && worlds::is_bundled(name));
+        prepare(world, settings, store, may_invite)?;
+    }
+    Ok(())
+}
+
+/// Replaces each world by the one in `changed` that has its name, if there is one.
+fn replace_worlds(worlds: &mut [Arc<World>], changed: Vec<Arc<World>>) {
+    for new in changed {
+        if let Some(world) = worlds.iter_mut().find(|world| world.name == new.name) {
+            *world = new;
+        }
+    }
+}
+
+/// Checks that the bus supports the worlds and, if the roles run `apart`, that processes can share the backends.
+fn check_backends(
+    apart: bool,
+    settings: &Settings,
+    worlds: &[Arc<World>],
+    bus: &dyn Bus,
+    store: &dyn Store,
+    cache: &dyn Cache,
+) -> anyhow::Result<()> {
+    if apart && settings.rooms_by_mind && settings.cache == "memory" {
+        bail!(
+            "with 'rooms_by_mind', roles that run apart find each other through Redis: give them all \
+             --cache redis://host:6379"
+        );
+    }
+    if apart && !(bus.capabilities().shared && store.is_shared()) {
+        bail!(
+            "roles can only run apart on a bus and a store that processes share: set --bus amqp://.. \
+             or kafka://.. and --store postgres://.. (now: {} and {})",
+            bus.capabilities().name,
+            store.name()
+        );
+    }
+
+    for world in worlds {
+        fits(world, bus.capabilities())?;
+    }
+
+    let for_people = worlds.iter().find(|world| world.has_chat());
+    if let Some(world) = for_people
+        && apart
+        && !cache.capabilities().shared
+    {
+        bail!(
+            "roles of '{}' can only run apart with a cache that processes share: set --cache \
+             redis://.. (now: {})",
+            world.name,
+            cache.capabilities().name
+        );
+    }
+    Ok(())
+}
+
+/// Refuses to record a world with bots.
+fn check_recordable(worlds: &[Arc<World>]) -> anyhow::Result<()> {
+    if let Some(world) = worlds.iter().find(|world| world.has_bots()) {
+        bail!(
+            "'{}' can't be recorded: its bots join and leave at any time",
+            world.name
+        );
+    }
+    Ok(())
+}
+
+/// Returns each world's seed. If `record` already holds a run, the worlds continue with that run's seed and rules.
+fn resume_or_seed(
+    worlds: &mut [Arc<World>],
+    settings: &Settings,
+    record: Option<&Path>,
+) -> anyhow::Result<Vec<u64>> {
+    let Some(header) = record.map_or(Ok(None), recording::header_in)? else {
+        return Ok(worlds.iter().map(|w| seed_of(settings, w)).collect());
+    };
+    for world in &mut *worlds {
+        *world = recording::as_recorded(world.clone(), header.recording);
+    }
+    Ok(vec![header.seed; worlds.len()])
+}
+
+/// Opens the recording of the only world in `names`, and makes that world's runtime note its prompts.
+fn begin_recording(
+    path: &Path,
+    names: &[String],
+    settings: &Settings,
+    seed: u64,
+    runtimes: &mut Vec<WorldRuntime>,
+) -> anyhow::Result<Recorder> {
+    let [name] = names else {
+        bail!("--record takes one world: start a server of its own for each");
+    };
+    let world = worlds::load_with_files(name)?;
+    let header = recording::header("up", &world, seed, pace_of(settings, &world.world));
+
+    let runtime = runtimes.pop().context("there is no world")?;
+    let (recorder, runtime) = recording::begin(path, &header, runtime)?;
+    runtimes.push(runtime);
+    Ok(recorder)
+}
+
+/// Refuses to continue a recording that was made with another store.
+async fn check_same_store(
+    recorder: &Recorder,
+    path: &Path,
+    store: &dyn Store,
+) -> anyhow::Result<()> {
+    if !recorder.goes_on_in(store).await? {
+        bail!(
+            "'{}' holds a run of another store, or of this one before it was deleted or restored: \
+             name another file, or start with the store of that run (--data-dir, --store)",
+            path.display()
+        );
+    }
+    Ok(())
 }
 
 async fn warn_of_changed_issuer(settings: &Settings, store: &dyn Store) -> anyhow::Result<()> {

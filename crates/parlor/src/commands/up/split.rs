@@ -18,7 +18,7 @@ use parlor_server::ids::random_id;
 use parlor_server::process::lifecycle::Lifecycle;
 use parlor_server::process::presence::{self, RoleScope};
 use parlor_server::process::strangers;
-use parlor_server::process::wiring::{self, ProcessKind};
+use parlor_server::process::wiring::{self, ProcessKind, ServerParts};
 use parlor_server::process::workers::Starts;
 use parlor_workers::StepRunner;
 use std::fmt::{Debug, Display};
@@ -75,17 +75,7 @@ pub(crate) async fn run(
     }
 
     let (listen, _reserved) = reserve(settings.listen)?;
-    let mut plans = RolePlan::all(&args, &parts.worlds);
-    let places = parts.worlds.iter().flat_map(|world| &world.places);
-    let mut addresses = RoleAddresses {
-        ports_of_places: places.filter_map(|place| place.port).collect(),
-        ..RoleAddresses::default()
-    };
-    addresses.add(AUTH, settings.auth_addr.as_ref(), listen)?;
-    if parts.worlds.iter().any(|world| world.has_chat()) {
-        addresses.add(CHARACTERS, settings.characters_addr.as_ref(), listen)?;
-        addresses.add(CHAT, settings.chat_addr.as_ref(), listen)?;
-    }
+    let mut addresses = RoleAddresses::of(settings, &parts.worlds, listen)?;
     env.append(&mut addresses.env);
 
     let now = parts.clock.now();
@@ -99,6 +89,7 @@ pub(crate) async fn run(
         started: 0,
         taken: addresses.here.iter().map(|(_, at)| at.port()).collect(),
     };
+    let mut plans = RolePlan::all(&args, &parts.worlds);
     plans.extend(addresses.here.iter().map(|(role, listen)| RolePlan {
         listen: Some(*listen),
         ..RolePlan::of_all(role, &args)
@@ -109,31 +100,7 @@ pub(crate) async fn run(
         .collect();
 
     let lifecycle = Lifecycle::new()?;
-    let terminal = Terminal::stdout();
-    say(&terminal.bold(&format!(
-        "Parlor · {} roles, each a process of its own",
-        roles.len()
-    )))?;
-    say(&format!("  address    http://{listen}   (API: /docs)"))?;
-    let bus = redact(&settings.bus);
-    let store = redact(&settings.store);
-    say(&format!("  runs on    bus {bus} · store {store}"))?;
-    if let Some(kept) = super::describe_retention(&parts).await {
-        say(&format!("  keeps      {kept}"))?;
-    }
-    if let Some(warning) = strangers::warning(&parts.worlds, &parts.models.current().config) {
-        say(&format!("  warning    {warning}"))?;
-    }
-    if let Some(notice) = settings.chain_notice() {
-        say(&format!("  chains     {notice}"))?;
-    }
-    if let Some(world) = parts.worlds.first() {
-        let starts = Starts::of(!args.no_start, args.keep_going);
-        say(&format!("  next       {}", starts.in_words(world)))?;
-    }
-    say("  try        kill one by hand and watch the others go on")?;
-    say("")?;
-
+    print_banner(&parts, &args, roles.len(), listen).await?;
     if !args.quiet {
         let from = parts.store.latest_change().await?;
         lifecycle.helper(transcript(
@@ -160,6 +127,42 @@ pub(crate) async fn run(
     parts.bus.close().await;
     parts.store.close().await;
     Ok(ExitStatus::Success)
+}
+
+/// Prints where the server listens, what it runs on, and what to do next.
+async fn print_banner(
+    parts: &ServerParts,
+    args: &UpArgs,
+    role_count: usize,
+    listen: SocketAddr,
+) -> anyhow::Result<()> {
+    let settings = &parts.settings;
+    let terminal = Terminal::stdout();
+    say(&terminal.bold(&format!(
+        "Parlor · {role_count} roles, each a process of its own"
+    )))?;
+
+    say(&format!("  address    http://{listen}   (API: /docs)"))?;
+    let bus = redact(&settings.bus);
+    let store = redact(&settings.store);
+    say(&format!("  runs on    bus {bus} · store {store}"))?;
+    if let Some(kept) = super::describe_retention(parts).await {
+        say(&format!("  keeps      {kept}"))?;
+    }
+    if let Some(warning) = strangers::warning(&parts.worlds, &parts.models.current().config) {
+        say(&format!("  warning    {warning}"))?;
+    }
+    if let Some(notice) = settings.chain_notice() {
+        say(&format!("  chains     {notice}"))?;
+    }
+
+    if let Some(world) = parts.worlds.first() {
+        let starts = Starts::of(!args.no_start, args.keep_going);
+        say(&format!("  next       {}", starts.in_words(world)))?;
+    }
+    say("  try        kill one by hand and watch the others go on")?;
+    say("")?;
+    Ok(())
 }
 
 /// The effective settings as environment variables, so that addresses with passwords stay out of the process list.
@@ -242,6 +245,22 @@ struct RoleAddresses {
 }
 
 impl RoleAddresses {
+    /// Chooses the addresses of the roles to which the gateway forwards requests for these worlds.
+    fn of(settings: &Settings, worlds: &[Arc<World>], gateway: SocketAddr) -> anyhow::Result<Self> {
+        let places = worlds.iter().flat_map(|world| &world.places);
+        let mut addresses = Self {
+            ports_of_places: places.filter_map(|place| place.port).collect(),
+            ..Self::default()
+        };
+
+        addresses.add(AUTH, settings.auth_addr.as_ref(), gateway)?;
+        if worlds.iter().any(|world| world.has_chat()) {
+            addresses.add(CHARACTERS, settings.characters_addr.as_ref(), gateway)?;
+            addresses.add(CHAT, settings.chat_addr.as_ref(), gateway)?;
+        }
+        Ok(addresses)
+    }
+
     /// Adds a role to start alongside the gateway, unless the settings give its address.
     fn add(
         &mut self,
