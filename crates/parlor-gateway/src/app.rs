@@ -85,6 +85,7 @@ fn all_routes(app: &AppState) -> Router {
     // The prefix is the same for all worlds.
     let prefix = worlds.first().map(|world| world.routing.prefix.as_str());
     let guard = HostGuard::new(&options.allowed_hosts, triggers.paths().cloned().collect());
+
     let documented = worlds.clone();
     let router = counted(routes::gateway(), app)
         .route_layer(from_fn_with_state(
@@ -103,6 +104,7 @@ fn all_routes(app: &AppState) -> Router {
         .merge(chat_endpoint(app))
         .merge(rooms::connection::router(app.clone()))
         .fallback_service(beneath(triggers, options.web.then(|| app.clone())));
+
     let origins = Origins::new(&options.allowed_origins);
     let chats = layered(
         v1::router(app.clone()),
@@ -113,11 +115,13 @@ fn all_routes(app: &AppState) -> Router {
         Some(layer) => chats.layer(layer),
         None => chats,
     };
+
     let trials = layered(
         counted(routes::model_trials(), app),
         guard.clone(),
         options.limits.waiting_for_model(),
     );
+
     layered(router, guard, options.limits)
         .merge(trials)
         .merge(chats)

@@ -39,6 +39,7 @@ impl PostgresStore {
         let begin = self.begin_sql();
         let mut transaction = connection.begin_with(begin).await.map_err(failed)?;
         let (tables, counters) = shapes(&mut transaction).await.map_err(failed)?;
+
         if !replace
             && let Some(table) = first_with_rows(&mut transaction, &tables)
                 .await
@@ -49,6 +50,7 @@ impl PostgresStore {
             );
             return Err(PortError::terminal("nothing was changed", why));
         }
+
         let names: Vec<_> = tables.iter().map(|table| table.name.as_str()).collect();
         let names = names.join(", ");
         let truncate = format!("TRUNCATE {names}");
@@ -56,6 +58,7 @@ impl PostgresStore {
         for table in &tables {
             self.copy(&mut transaction, table, source).await?;
         }
+
         for (table, column) in counters {
             let sql = format!(
                 "SELECT setval(pg_get_serial_sequence('{table}', '{column}'), max({column})) FROM {table}"
@@ -64,6 +67,7 @@ impl PostgresStore {
         }
         let analyze = format!("{SEQUENCES_SQL}; ANALYZE {names}");
         run(&mut transaction, analyze).await.map_err(failed)?;
+
         let months: Vec<DateTime<Utc>> = sqlx::query_scalar(MONTHS_SQL)
             .fetch_all(&mut *transaction)
             .await

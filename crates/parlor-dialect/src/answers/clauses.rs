@@ -145,6 +145,7 @@ fn without_address(words: Vec<TypedWord>, own: &[TypedWord]) -> Vec<TypedWord> {
 fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
     let plain = |at: usize| words.get(at).map_or("", |word| word.plain.as_str());
     let is_asking = |word: &str| QUESTION_WORDS.contains(&word) || HELPING_VERBS.contains(&word);
+
     let mut pieces = Vec::new();
     let mut piece: Vec<TypedWord> = Vec::new();
     for (at, word) in words.iter().enumerate() {
@@ -168,6 +169,7 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
                     && (HELPING_VERBS.contains(&next) || matches!(next, "about" | "old"))
             }
         };
+
         if (begins || is_origin) && !piece.is_empty() {
             pieces.push(std::mem::take(&mut piece));
         }
@@ -176,6 +178,7 @@ fn split(words: Vec<TypedWord>) -> Vec<Vec<TypedWord>> {
         }
         piece.push(word.clone());
     }
+
     pieces.push(piece);
     pieces
 }

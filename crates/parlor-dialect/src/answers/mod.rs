@@ -177,9 +177,11 @@ impl AnswerBook {
         let mut values = self.values(prompt, name);
         values.extend(point.given.clone());
         let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
+
         let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));
         let is_about_speaker = ABOUT_THE_SPEAKER.contains(&point.question.as_str());
         let lifelong = Dice::new(0, Uuid::nil());
+
         let mut best = None;
         for (rank, (rules, delay)) in self.choices(point, prompt).into_iter().enumerate() {
             let whole = rules.iter().filter(|rule| is_whole(rule, &values, prompt));
@@ -213,6 +215,7 @@ impl AnswerBook {
                 return None;
             }
         }
+
         let default = || (point.question == "not-sure").then(|| NOT_SURE.to_owned());
         best.map(|(_, text)| text).or_else(default)
     }

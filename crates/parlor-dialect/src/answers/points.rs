@@ -173,6 +173,7 @@ impl<'a> HeardLine<'a> {
         if self.line.sentiment <= -STRONG_FEELING && !is_unclear {
             return vec![LinePoint::of("insult")];
         }
+
         let mut points: Vec<LinePoint> = Vec::new();
         let mut left = Vec::new();
         let mut is_question_met = false;
@@ -186,6 +187,7 @@ impl<'a> HeardLine<'a> {
                 None => left.push(clause),
             }
         }
+
         if !is_question_met && left.iter().any(|it| it.kind == ClauseKind::Asked) {
             let is_unwritten = self.is_about_speaker() && self.has("unwritten");
             points.push(LinePoint::of(if is_unwritten {
@@ -194,6 +196,7 @@ impl<'a> HeardLine<'a> {
                 "unknown"
             }));
         }
+
         let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
         let says_more = left.iter().any(|it| it.words.len() > PASSING_WORDS_MAX);
         if says_more || !points.iter().all(is_passing) {
@@ -208,6 +211,7 @@ impl<'a> HeardLine<'a> {
             // "Sorry, I have to go" asks for no forgiveness.
             points.retain(|point| point.question != "sorry");
         }
+
         if points.is_empty() && self.line.sentiment >= STRONG_FEELING && !is_unclear {
             points.push(LinePoint::of("praise"));
         }
@@ -259,6 +263,7 @@ impl<'a> HeardLine<'a> {
         if let Some(own) = own.filter(|_| !says_more && !ABOUT_THE_PERSON.contains(&means)) {
             return Some(LinePoint::of(own));
         }
+
         let Some(ClauseMeaning {
             form, name, topic, ..
         }) = meant
@@ -268,6 +273,7 @@ impl<'a> HeardLine<'a> {
         if let Some(topic) = topic {
             return self.about_topic(form, clause, &topic);
         }
+
         Some(match form.means.as_str() {
             "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
             "listening" | "told" => return None,

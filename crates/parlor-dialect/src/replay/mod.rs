@@ -71,6 +71,7 @@ impl ReplayLines {
             lines: Vec::with_capacity(count),
             ..Self::default()
         };
+
         let messages = Messages::open(bytes, &ReadOptions::default())?;
         let is_in_order = messages.format().is_in_order();
         let mut moments = Vec::new();
@@ -89,9 +90,11 @@ impl ReplayLines {
                 thread: message.thread,
             });
         }
+
         lines.text.shrink_to_fit();
         let surplus = lines.lines.len().saturating_sub(LINES_MAX);
         lines.lines.drain(..surplus);
+
         // An export may interleave its conversations, and some list the newest message first.
         if is_in_order {
             lines.lines.sort_by_key(|line| line.thread);
@@ -101,6 +104,7 @@ impl ReplayLines {
             timed.sort_by_key(|(at, line)| (line.thread, *at));
             lines.lines = timed.into_iter().map(|(_, line)| line).collect();
         }
+
         if lines.lines.is_empty() {
             return Err(InvalidReplay::Empty);
         }

@@ -37,6 +37,7 @@ impl RoomRules {
         edited.text = printable(edited.text);
         let reads_on = |seat: &SeatNumber| *seat == line.seat || !room.is_unseated_person(*seat);
         edited.audience.retain(reads_on);
+
         if *edit == LineEdit::FalseAlarm {
             room.state.gentle_until = 0;
             for turn in room
@@ -58,6 +59,7 @@ impl RoomRules {
                 turn.care = Some(care.followed());
             }
         }
+
         let author = line.account.and_then(|account| room.seat_of(account));
         let state = &mut room.state;
         state.stopped = None;
@@ -66,10 +68,12 @@ impl RoomRules {
             let may_restart = turn.care.is_none() || author == Some(turn.asker);
             turn.restarts += u32::from(may_restart && line.audience.contains(&turn.speaker));
         }
+
         state.changes += 1;
         state.changed.push(line.id);
         let surplus = state.changed.len().saturating_sub(CHANGED_MAX);
         state.changed.drain(..surplus);
+
         // A continuation fits only the words that it was asked for.
         let is_stale =
             |turn: &RoomTurn| turn.rewrites == Some(line.id) && turn.task == ChatTask::Continue;

@@ -100,6 +100,7 @@ impl RoomRules {
         } else {
             said.to
         };
+
         let line = RoomLine {
             id: said.id,
             order: room.state.lines + 1,
@@ -117,13 +118,16 @@ impl RoomRules {
             changes: LineChanges::default(),
             drawn_from: Privacy::default(),
         };
+
         record_line(room, &line);
         let is_painful = self.note_pain(room, &line);
+
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
         let is_interrupted = |turn: &RoomTurn| {
             turn.kind == RoomTurnKind::GoOn && line.audience.contains(&turn.speaker)
         };
         room.state.turns.retain(|turn| !is_interrupted(turn));
+
         self.plan_answers(room, &line, is_painful, said.host);
         self.plan_gossip(room, &line, (line.seat, GOSSIP_LINES_MAX), said.host);
         line

@@ -69,6 +69,7 @@ fn as_problem(response: Response) -> Response {
     if is_json || !(status.is_client_error() || status.is_server_error()) {
         return response;
     }
+
     let problem = match status {
         StatusCode::NOT_FOUND => Problem::not_found(
             "unknown_route",
@@ -87,6 +88,7 @@ fn as_problem(response: Response) -> Response {
         }
         _ => Problem::internal(),
     };
+
     let (mut parts, _) = response.into_parts();
     parts.headers.remove(header::CONTENT_LENGTH);
     parts.headers.remove(header::CONTENT_TYPE);

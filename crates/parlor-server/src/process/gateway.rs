@@ -86,6 +86,7 @@ impl Server {
     fn gateway_options(&self) -> anyhow::Result<GatewayOptions> {
         let parts = &self.parts;
         let settings = &self.parts.settings;
+
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
             bundled_worlds: None,

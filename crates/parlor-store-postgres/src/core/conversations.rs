@@ -127,6 +127,7 @@ fn conversations_query(
         Some(_) => SEARCH_SQL,
         None => CONVERSATIONS_SQL,
     });
+
     if let Some(world) = &filter.world {
         query.push(" AND c.world = ").push_bind(world.as_str());
     }
@@ -147,6 +148,7 @@ fn conversations_query(
             .push_bind(worlds)
             .push(")");
     }
+
     if let Some(cursor) = after {
         query.push(" AND c.seq < ").push_bind(cursor.minor);
     }
@@ -160,6 +162,7 @@ fn conversations_query(
             .push(" = ANY (c.participants) OR c.place = ")
             .push_bind(i64::from(CONVERSATIONS_SEARCHED));
     }
+
     query
         .push(" ORDER BY c.seq DESC LIMIT ")
         .push_bind(one_more(limit));

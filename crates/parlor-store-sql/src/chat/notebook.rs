@@ -71,6 +71,7 @@ impl Notebooks for dyn Database {
             each(keep.iter().map(|mark| mark.is_pinned))
         );
         let mut queries = vec![remove_marks.erasing(), keep_marks.erasing()];
+
         let withheld = keep.iter().filter(|mark| mark.is_withholding());
         if let Some(earliest) = withheld.map(|mark| mark.at).min() {
             queries.push(query!(
@@ -92,6 +93,7 @@ impl Notebooks for dyn Database {
                 of.character
             ));
         }
+
         self.atomically("change a notebook", queries)
             .await
             .map(drop)

@@ -302,6 +302,7 @@ fn check(
 ) -> Result<Option<Pass>> {
     match step.guard {
         Guard::None => Ok(Some(Pass::Free)),
+
         Guard::Open => {
             for (conversation, _) in &step.opened {
                 if statements.find(conversation.id)?.is_some() {
@@ -310,6 +311,7 @@ fn check(
             }
             Ok(Some(Pass::Free))
         }
+
         Guard::Advance {
             conversation: id,
             exchanges,
@@ -322,6 +324,7 @@ fn check(
                 found,
                 close_at,
             })),
+
         Guard::Travel {
             ref world,
             run,
@@ -334,6 +337,7 @@ fn check(
             };
             Ok(holds.then_some(Pass::Free))
         }
+
         Guard::Aside {
             conversation: id,
             late,

@@ -384,6 +384,7 @@ async fn change(
     let store = &app.store;
     let of = &world.name;
     let who = &character.slug;
+
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
         let kept = kept.ok_or_else(|| unknown(who.as_str()))?;
@@ -392,11 +393,13 @@ async fn change(
         if before.owner != Some(person.account.0) {
             return Err(unknown(who.as_str()));
         }
+
         draft.write(&mut card);
         let card = read(&card)?;
         if draft.changes_persona() {
             check_fit(app, &world, &card).await?;
         }
+
         let visibility = card.own().visibility;
         let becomes_public = visibility == Visibility::Public && before.visibility != visibility;
         let address = if becomes_public {
@@ -407,6 +410,7 @@ async fn change(
         } else {
             kept.address
         };
+
         let picture = match &picture {
             Some(picture) => Some(picture.bytes().to_vec()),
             None => store.kept_picture(of, who).await?,
@@ -420,11 +424,13 @@ async fn change(
             picture,
             ..entry.map_err(|why| full(&why))?
         };
+
         if put(app, &entry, kept.version, visibility).await? {
             let shape = GalleryCharacter::seen_by(Some(person), &world, &changed);
             return Ok(Json(shape));
         }
     }
+
     Err(Problem::unavailable(
         "other requests keep changing the character: try again in a moment",
     ))

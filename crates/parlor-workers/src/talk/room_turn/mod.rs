@@ -36,6 +36,7 @@ impl TurnWriter<'_> {
         let Some((prepared, privacy)) = self.prepare(room, turn).await? else {
             return Ok(TurnEnd::Void);
         };
+
         let is_scripted = prepared.model().is_none();
         tell(TurnNews::Prompted {
             privacy,
@@ -43,6 +44,7 @@ impl TurnWriter<'_> {
         })
         .await;
         tell(TurnNews::Begun).await;
+
         let said = tokio::select! {
             biased;
             said = prepared.write(|text| tell(TurnNews::Piece(text))) => said,
@@ -61,6 +63,7 @@ impl TurnWriter<'_> {
                 return Ok(TurnEnd::Failed);
             }
         };
+
         // A model takes its time, and the person may have refused gossip meanwhile.
         if !is_scripted && self.is_withheld(room, turn).await? {
             return Ok(TurnEnd::Void);
