@@ -33,7 +33,7 @@ pub enum FaultKind {
     Cut,
     /// The disk is full: nothing can be stored.
     DiskFull,
-    /// Consumers take one message at a time, and take their time.
+    /// Consumers handle one message at a time, with a delay for each.
     Slow,
     /// The broker is gone, and refuses everything.
     BrokerAway,

@@ -28,8 +28,8 @@ pub struct Aside {
     #[serde(default = "default_probability")]
     #[schemars(range(min = 0.0, max = 1.0))]
     pub probability: f64,
-    /// Comments on every line, whatever the probability: also on the last one of a conversation, and on what is
-    /// said behind somebody's back.
+    /// Whether the character comments on every line, regardless of `probability`. This includes the last line of a
+    /// conversation, and what is said behind somebody's back.
     #[serde(default)]
     pub all: bool,
 }

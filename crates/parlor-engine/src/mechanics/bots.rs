@@ -68,7 +68,7 @@ pub enum Acknowledge {
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Bots {
-    /// How many `parlor up` starts.
+    /// How many bots `parlor up` starts.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub count: u32,
     /// How they name themselves: "short" (abc123) or "readable" (quiet-heron-42).
@@ -79,10 +79,10 @@ pub struct Bots {
     /// A bot is free to open a conversation while it is in fewer than this many.
     #[schemars(range(min = 1, max = 1_000))]
     pub talks_max: u32,
-    /// Whom it picks: "free" (somebody who is in no conversation), "anybody", or "quietest" (whoever is in
-    /// the fewest).
+    /// Whom a bot picks as its partner: "free" (somebody who is in no conversation), "anybody", or "quietest" (whoever
+    /// is in the fewest).
     pub choose: Choose,
-    /// The chance, for each line heard, that the answer to it is the last line.
+    /// The chance that a bot ends the conversation with its answer, for each line that it hears.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub bored: f64,
     /// How often a bot leaves for good, per hour; another one takes its place.
@@ -94,7 +94,7 @@ pub struct Bots {
     /// Seconds after which a bot gives up a conversation in which nothing is said.
     #[schemars(range(min = 5, max = 86_400))]
     pub patience_seconds: u32,
-    /// Their dialect, unless they name another: a name under [dialects]. Default: the first one.
+    /// The dialect of bots that don't choose their own: a name under [dialects]. Default: the first one.
     #[schemars(with = "String")]
     pub dialect: Option<String>,
     /// When a message that a bot has taken counts as done: "manual" (when its work is stored: nothing is

@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExchangeLimit {
-    /// The last exchange. A side thread goes on from its parent's count.
+    /// The number of lines after which a conversation ends. A side thread (gossip) continues the count of the
+    /// conversation that it came from.
     #[serde(default = "default_max")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max: u32,

@@ -22,11 +22,11 @@ use std::sync::Arc;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Gossip {
-    /// Chance that a handled message is passed on, 0 to 1.
+    /// The chance that a character passes on a line that was said to them, from 0 to 1.
     #[serde(default = "default_probability")]
     #[schemars(range(min = 0.0, max = 1.0))]
     pub probability: f64,
-    /// How many times likelier it is when the message is as angry as can be (1 = no difference).
+    /// The factor by which that chance is multiplied for the angriest lines. With 1, anger makes no difference.
     #[serde(default = "default_boost")]
     #[schemars(range(min = 1.0, max = 100.0))]
     pub anger_boost: f64,

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Absence {
-    /// Days without a visit after which somebody is missed.
+    /// After how many days without a visit companions begin to miss their owner.
     #[schemars(range(min = 1, max = 3650))]
     pub days: u32,
     /// Chance that a conversation is then about missing them.

@@ -21,10 +21,10 @@ use uuid::Uuid;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Feed {
-    /// How often somebody posts, per hour.
+    /// How often each account posts, per hour.
     #[schemars(range(min = 0.0, max = 3_600.0))]
     pub posts_per_hour: f64,
-    /// How often somebody reads, per hour.
+    /// How often each account reads its timeline, per hour.
     #[schemars(range(min = 0.0, max = 3_600.0))]
     pub reads_per_hour: f64,
     /// How many posts they see each time.
@@ -37,22 +37,23 @@ pub struct Feed {
     /// says, and 0 for one who can't stand it. The same goes for `reply`, `repost` and `follow`.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub like: f64,
-    /// The chance that it is replied to.
+    /// The chance that a reader replies to a post.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub reply: f64,
-    /// The chance that it is passed on to the reader's own followers.
+    /// The chance that a reader passes a post on to their own followers.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub repost: f64,
-    /// The chance that its reader starts to follow its author.
+    /// The chance that a reader starts to follow a post's author.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub follow: f64,
     /// The chance that a reader stops following its author: twice as high for a post that they can't stand, 0 for
     /// one that they love.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub unfollow: f64,
-    /// What the recommender goes by.
+    /// The weights of the factors by which the recommender ranks posts.
     pub weights: RankingWeights,
-    /// The hours in which trends are looked for. They are compared with a period seven times as long before them.
+    /// Trends are found among the posts of this many recent hours, by comparing them with the preceding period, which
+    /// is seven times as long.
     #[schemars(range(min = 1, max = 168))]
     pub trends_hours: u32,
 }
@@ -62,19 +63,19 @@ pub struct Feed {
 #[serde(deny_unknown_fields, default)]
 #[schemars(rename = "Weights")]
 pub struct RankingWeights {
-    /// How new it is: 1 for a brand-new post, halved after each `half_life_minutes`.
+    /// The weight of a post's recency, which is 1 for a brand-new post, halved after each `half_life_minutes`.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub recency: f64,
-    /// Minutes after which a post is half as new.
+    /// Minutes after which a post's recency is halved.
     #[schemars(range(min = 1.0, max = 525_600.0))]
     pub half_life_minutes: f64,
-    /// How much the reader likes what it says: from -1 (can't stand it) to 1 (loves it).
+    /// The weight of how much the reader likes the post, from -1 (can't stand it) to 1 (loves it).
     #[schemars(range(min = -100.0, max = 100.0))]
     pub interest: f64,
-    /// How popular it is: 1 for 9 likes, replies and reposts, 2 for 99, 3 for 999.
+    /// The weight of a post's popularity, which is 1 for 9 likes, replies and reposts, 2 for 99, 3 for 999.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub popularity: f64,
-    /// 1 if the reader follows its author, otherwise 0.
+    /// The weight of closeness, which is 1 if the reader follows the post's author, and 0 otherwise.
     #[schemars(range(min = -100.0, max = 100.0))]
     pub closeness: f64,
 }

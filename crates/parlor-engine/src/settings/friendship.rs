@@ -12,16 +12,17 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Friendship {
-    /// What a bond (-100 to 100) gains when two were on the same side.
+    /// How much the bond between two companions (-100 to 100) grows when they are on the same side in a conversation.
     #[schemars(range(min = 0, max = 100))]
     pub grow: i8,
-    /// What it loses when they were on opposite sides.
+    /// How much the bond shrinks when they are on opposite sides.
     #[schemars(range(min = 0, max = 100))]
     pub shrink: i8,
-    /// The bond at which two are friends; at its negative they are rivals.
+    /// Two companions are friends if their bond is at least this value, and rivals if it is at most the negative of
+    /// this value.
     #[schemars(range(min = 1, max = 100))]
     pub known_from: i8,
-    /// Chance that a line between friends or rivals is about that.
+    /// The chance that a line between friends or rivals mentions their friendship or rivalry.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub mention: f64,
     /// How much of a friend's opinion somebody adopts, at most.

@@ -15,17 +15,18 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Group {
-    /// How often two, three, four and five take part, by weight. If fewer are free to talk, all of them do.
+    /// The relative frequencies of conversations among two, three, four and five companions. If fewer companions are
+    /// free than were drawn, all the free ones take part.
     #[schemars(length(min = 1, max = 7))]
     pub weights: Vec<u32>,
-    /// Fewest lines of each participant.
+    /// The minimum number of lines that each participant says.
     #[schemars(range(min = 1, max = 20))]
     pub lines_min: u32,
-    /// Most lines of each participant.
+    /// The maximum number of lines that each participant says.
     #[schemars(range(min = 1, max = 20))]
     pub lines_max: u32,
-    /// The percentage of people that scheduled runs reach. They are always the same ones, and a larger share adds
-    /// more.
+    /// The percentage of people whose companions talk in scheduled runs. Every run includes the same people, and
+    /// raising the percentage only adds others.
     #[schemars(range(min = 0.0, max = 100.0))]
     pub percent: f64,
 }

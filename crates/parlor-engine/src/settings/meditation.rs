@@ -17,7 +17,7 @@ pub struct Meditation {
     /// How many steps a mood improves with each run (unhappy, neutral, happy).
     #[schemars(range(min = 0, max = 2))]
     pub rise: u32,
-    /// Strikes that each run forgives.
+    /// How many strikes a meditating companion loses with each run.
     #[schemars(range(min = 0, max = 1000))]
     pub forgive: u32,
 }

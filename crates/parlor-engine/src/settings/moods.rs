@@ -20,18 +20,19 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Moods {
-    /// It is a conflict if at least this share of the participants is on the smaller side.
+    /// A conversation is a conflict if at least this share of its participants is on the minority side, for or against
+    /// the topic.
     #[schemars(range(min = 0.01, max = 0.5))]
     pub conflict: f64,
-    /// How many steps a good conversation improves everybody's mood (unhappy, neutral, happy).
+    /// By how many steps a conversation without a conflict improves each participant's mood (unhappy, neutral, happy).
     #[schemars(range(min = 1, max = 2))]
     pub rise: u32,
-    /// Whoever is happy after a good conversation has their strikes forgiven.
+    /// Whether a companion that is happy after a conversation without a conflict loses all its strikes.
     pub forgive: bool,
-    /// Chance that somebody calm on the smaller side becomes unhappy.
+    /// The chance that a companion on the minority side of a conflict becomes unhappy, if its neuroticism is 0.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hurt_min: f64,
-    /// The same chance for the most anxious.
+    /// The same chance if its neuroticism is 1.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hurt_max: f64,
 }

@@ -10,16 +10,16 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Newcomers {
-    /// Companions that somebody has from the start, the chosen one among them.
+    /// How many companions a person starts with, including the one that they chose.
     #[schemars(range(min = 2, max = 50))]
     pub companions: u32,
-    /// Chance that one of those who come along is unhappy.
+    /// The chance that a companion other than the chosen one starts out unhappy.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub unhappy: f64,
-    /// Strikes that the unhappy bring along.
+    /// How many strikes those unhappy companions start with.
     #[schemars(range(min = 0, max = 1000))]
     pub strikes: u32,
-    /// Coins that somebody has from the start.
+    /// How many coins a person starts with.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub coins: u32,
 }

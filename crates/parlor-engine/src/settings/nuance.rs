@@ -12,7 +12,7 @@ use uuid::Uuid;
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Nuance {
-    /// How far a trait may be from the character's.
+    /// The most by which a companion's trait may differ from that of the character that it is a copy of.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub spread: f64,
 }

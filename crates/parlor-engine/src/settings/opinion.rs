@@ -91,13 +91,14 @@ pub struct Opinion {
     pub feeling: f64,
     /// How much each trait adds to an opinion on any topic.
     pub character: TraitWeights,
-    /// What a field of interest adds, by a topic's category. What is named here replaces the default
-    /// of that category.
+    /// How much each trait adds to an opinion on topics of one category. A table here replaces the built-in weights of
+    /// that category.
     pub categories: BTreeMap<String, TraitWeights>,
-    /// The weight of a random whim.
+    /// The weight of a random amount between -1 and 1.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub whim: f64,
-    /// The opinion at which somebody is for a topic; at its negative they are against it.
+    /// A companion is for a topic if its opinion is at least this value, and against it if its opinion is at most the
+    /// negative of this value. In between, it is neutral.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub firm: f64,
 }

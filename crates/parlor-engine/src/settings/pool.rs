@@ -23,14 +23,14 @@ pub struct Pool {
     /// of the world's first dialect of that kind. Default: only the world's own topics are used.
     #[schemars(with = "String", length(min = 1, max = 2000))]
     pub source: Option<String>,
-    /// Use at most this many of the source's topics, and others the next time. Those that belong to a
-    /// season always come along. Default: all of them.
+    /// How many of the source's topics are used at a time. Each refresh takes different ones. Topics with a season are
+    /// always used, and don't count. Default: all of them.
     #[schemars(with = "u32", range(min = 1, max = 1000))]
     pub at_once: Option<u32>,
     /// The category of a feed's topics, if the feed gives none.
     #[schemars(with = "String", length(min = 1, max = 60))]
     pub category: Option<String>,
-    /// Hours after which the source is asked again. A week by default.
+    /// Hours after which the source is fetched again. A week by default.
     #[schemars(range(min = 1, max = 8760))]
     pub refresh_hours: u32,
     /// Days after which a source's topics are no longer talked about.

@@ -13,10 +13,10 @@ pub struct RareEvents {
     /// Chance that a conversation is a rare event.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
-    /// Fewest coins.
+    /// The minimum number of coins that the owner gets from a rare event.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub coins_min: u32,
-    /// Most coins.
+    /// The maximum number of coins that the owner gets from a rare event.
     #[schemars(range(min = 0, max = 1_000_000))]
     pub coins_max: u32,
     /// The topics of such conversations. If empty, an ordinary topic is used.

@@ -22,13 +22,13 @@ pub struct Rooms {
     /// The pause between two lines of characters; the first answer comes at once.
     #[schemars(with = "String")]
     pub pause: Pace,
-    /// People with a seat in one room, at most.
+    /// The maximum number of people with a seat in one room.
     #[schemars(range(min = 1, max = 100))]
     pub people_max: usize,
-    /// Characters with a seat in one room, at most.
+    /// The maximum number of characters with a seat in one room.
     #[schemars(range(min = 1, max = 100))]
     pub characters_max: usize,
-    /// Chance that a character passes on what a person says after joining in, 0 to 1. Default: that of
+    /// Chance that a character passes on what a person says after joining in, 0 to 1. Default: the probability in
     /// `[mechanics.gossip]`.
     #[schemars(with = "f64", range(min = 0.0, max = 1.0))]
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -11,31 +11,32 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Runaway {
-    /// An unhappy companion with at least this many strikes may run away.
+    /// An unhappy companion with at least this many strikes may run away. A companion gets a strike for each conflict
+    /// that it takes part in while it is already unhappy.
     #[schemars(range(min = 1, max = 1000))]
     pub strikes: u32,
-    /// Chance that it runs away, after each run.
+    /// The chance that such a companion runs away, in each run.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
     /// How hard it is at first to win a runaway back: "easy", "normal" or "hard".
     pub difficulty: Difficulty,
-    /// Chances that an attempt succeeds.
+    /// The chance that an attempt to win a runaway back succeeds.
     pub odds: Odds,
     /// What an attempt costs, in coins, whether it succeeds or not.
     pub price: Price,
 }
 
-/// Chances that an attempt succeeds.
+/// The chance that an attempt to win a runaway back succeeds.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Odds {
-    /// When it is easy.
+    /// For a runaway whose difficulty is "easy".
     #[schemars(range(min = 0.0, max = 1.0))]
     pub easy: f64,
-    /// When it is normal.
+    /// For a runaway whose difficulty is "normal".
     #[schemars(range(min = 0.0, max = 1.0))]
     pub normal: f64,
-    /// When it is hard.
+    /// For a runaway whose difficulty is "hard".
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hard: f64,
 }
@@ -54,13 +55,13 @@ impl Default for Odds {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Price {
-    /// When it is easy.
+    /// For a runaway whose difficulty is "easy".
     #[schemars(range(min = 0, max = 1_000_000))]
     pub easy: u32,
-    /// When it is normal.
+    /// For a runaway whose difficulty is "normal".
     #[schemars(range(min = 0, max = 1_000_000))]
     pub normal: u32,
-    /// When it is hard.
+    /// For a runaway whose difficulty is "hard".
     #[schemars(range(min = 0, max = 1_000_000))]
     pub hard: u32,
 }

@@ -32,15 +32,15 @@ const HOLIDAY_DAYS_MAX: i64 = 14;
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Seasons {
-    /// Seasons and holidays by name, besides those that are known, or instead of them: "12-01..02-28",
-    /// "10-31", "easter-2..easter+1" (counted from Easter Sunday), "2027-02-06..2027-02-08" (that year
-    /// alone), or several of these with commas between.
+    /// Seasons and holidays by name. They are added to the built-in ones, and replace any of the same name. Write the
+    /// days as "12-01..02-28", "10-31", "easter-2..easter+1" (counted from Easter Sunday), "2027-02-06..2027-02-08"
+    /// (that year alone), or several of these with commas between.
     #[schemars(extend("additionalProperties" = { "type": "string", "pattern": crate::settings::calendar::PATTERN }))]
     pub days: BTreeMap<String, String>,
     /// How many times likelier a topic of the season is.
     #[schemars(range(min = 1.0, max = 1000.0))]
     pub draw: f64,
-    /// How many times likelier it is where the season lasts for two weeks or less. Default: as `draw`.
+    /// The same factor for a season that lasts two weeks or less. Default: the value of `draw`.
     #[schemars(with = "f64", range(min = 1.0, max = 1000.0))]
     pub holiday_draw: Option<f64>,
 }

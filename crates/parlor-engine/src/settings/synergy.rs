@@ -9,10 +9,11 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Synergy {
-    /// How far an opinion is drawn to the team's: 0 not at all, 1 all the way.
+    /// How far a team member's opinion moves towards the average of the members who take part: from 0 (not at all) to 1
+    /// (all the way).
     #[schemars(range(min = 0.0, max = 1.0))]
     pub pull: f64,
-    /// Most companions in a team.
+    /// The maximum number of companions in a team.
     #[schemars(range(min = 2, max = 20))]
     pub places: u8,
 }

@@ -11,10 +11,10 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Tastes {
-    /// What an opinion gains where the category is liked.
+    /// The amount added to a companion's opinion if it likes the topic's category.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub liked: f64,
-    /// What it loses where the category is disliked.
+    /// The amount subtracted from a companion's opinion if it dislikes the topic's category.
     #[schemars(range(min = 0.0, max = 2.0))]
     pub disliked: f64,
     /// How many times likelier a topic is for each participant who likes its category.

@@ -30,17 +30,18 @@ pub struct Travel {
     /// How many travel together at most.
     #[schemars(range(min = 1, max = 20))]
     pub group_max: u32,
-    /// Chance that a friend who is there comes along.
+    /// The chance that a traveller's friend who is at the same place comes along.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub company: f64,
-    /// Moves away from home until somebody is tired and goes there.
+    /// After how many moves away from home a character is tired and goes home.
     #[schemars(range(min = 1, max = 1000))]
     pub tired_after: u32,
     /// The dialect that narrates what happens: a name under [dialects], not a language model. Default: one
     /// plain sentence.
     #[schemars(with = "String")]
     pub scenes: Option<String>,
-    /// The language model that decides: a name under [dialects] of kind "llm". Default: the rules decide.
+    /// The language model that decides where characters go: a name under [dialects] of kind "llm". Default: the rules
+    /// decide.
     #[schemars(with = "String")]
     pub mind: Option<String>,
     /// Directions to the language model about what happens here, in a sentence or two: "Now and then somebody

@@ -57,8 +57,8 @@ pub struct WorldFile {
     pub dialects: BTreeMap<String, DialectTable>,
     /// What everybody answers a person when no language model speaks, unless they have an answer of their own.
     pub answers: AnswersTable,
-    /// Questions of your own, each with the words and phrases that ask it (bus = ["bus", "how long"]). Under the
-    /// name of a question that Parlor knows: more ways to ask it.
+    /// Questions of your own, each with the words and phrases by which it is recognised (bus = ["bus", "how long"]). If
+    /// the name is that of a built-in question, the phrases are added to that question.
     #[schemars(extend("maxProperties" = 1000))]
     pub questions: BTreeMap<String, Vec<String>>,
     /// The cast: at least two, or one in a world in which people talk with characters.
@@ -170,8 +170,8 @@ pub struct RoutingTable {
     /// places, "work" for a shared one. A conversation's inbox uses its own name as the key.
     #[schemars(with = "String")]
     pub key: Option<String>,
-    /// In a world where people talk with characters (access = "session"): the inbox for the characters' answers.
-    /// What people write goes to the inbox of the characters, which must be "shared".
+    /// In a world where people talk with characters (access = "session"): the inbox for the characters' answers. What
+    /// people write goes to the characters' inbox, so `inbox` must be "shared".
     #[schemars(with = "String", length(min = 1, max = 120))]
     pub answers: Option<String>,
     /// How many queues a shared inbox (inbox = "shared") is split into: "chatter.work.0", "chatter.work.1" and so
@@ -206,7 +206,8 @@ pub struct Memory {
     pub recall: u32,
     /// How long a character remembers a person: "always", or only within one "session".
     pub people: PeopleMemory,
-    /// The most tokens that memories take in a prompt for a person. Without it, they get what the talk doesn't need.
+    /// The most tokens that memories take in a prompt for a person. Default: the room that the talk itself leaves in
+    /// the prompt.
     pub tokens_max: Option<u32>,
 }
 
@@ -276,7 +277,7 @@ pub struct CharacterTable {
     /// Who they are, for visitors. Default: the persona, if everybody may read it (access = "open").
     #[schemars(length(max = 2000))]
     pub about: String,
-    /// What they are after, in a sentence. Only their language model is told.
+    /// What they want, in a sentence. It is shown only to their language model.
     #[schemars(length(max = 1000))]
     pub wants: String,
     /// Group names of your choice, by which facts and actions can refer to several characters.
@@ -390,7 +391,7 @@ pub struct PlaceTable {
     /// TCP port of its own listener, when it runs as a process of its own.
     #[schemars(with = "u16", range(min = 1, max = 65535))]
     pub port: Option<u16>,
-    /// What there is to do: characters whose likes name one of these are drawn here.
+    /// Things to do at this place. It attracts characters who have one of them among their likes.
     #[schemars(length(max = 100))]
     pub draws: Vec<String>,
     /// The dialect that narrates what happens here: a name under [dialects]. Default: the dialect in
@@ -452,12 +453,12 @@ pub struct CrisisTable {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DangerCheck {
-    /// None: the phrases alone decide.
+    /// No line is checked, and only Parlor's lists of phrases decide.
     Never,
-    /// Those in which the phrases find something doubtful or painful.
+    /// Lines are checked if they match a phrase that is ambiguous or speaks of pain.
     #[default]
     Doubtful,
-    /// Every line that is not an outright statement.
+    /// Every line is checked, unless a phrase already shows that it clearly states a danger.
     Always,
 }
 

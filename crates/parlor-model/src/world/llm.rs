@@ -50,8 +50,8 @@ pub struct Llm {
     /// The maximum number of tokens in a reply, including a model's reasoning. Default: the server's setting, or 1024.
     #[schemars(with = "u32", range(min = 16, max = 65_536))]
     pub reply_tokens_max: Option<u32>,
-    /// How freely the model chooses its words: 0 takes the likeliest one. Default, also of the next three: the
-    /// server's setting, or the provider's own.
+    /// How freely the model chooses its words: 0 takes the likeliest one. Default, as for top_p and the two penalties:
+    /// the server's setting, or the provider's own.
     #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
     pub temperature: Option<f64>,
     /// The model chooses among the likeliest words that make up this share of the probability.

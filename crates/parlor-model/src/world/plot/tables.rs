@@ -13,28 +13,32 @@ pub struct FactTable {
     /// A name by which other facts refer to it. With one, people still know the fact after you have reworded it.
     #[schemars(with = "String", length(min = 1, max = 64))]
     pub id: Option<String>,
-    /// A sentence or two that stand by themselves, with names instead of "I" and "you".
+    /// The fact, in a sentence or two that can be understood without context. Use names instead of "I" and "you".
     #[schemars(length(min = 1, max = FACT_CHARS_MAX))]
     pub text: String,
-    /// Its first witnesses: characters, places (those at home there) or groups. Default: everybody.
+    /// Who knows it from the start: characters, groups or places. A place stands for the characters whose home it is.
+    /// Default: everybody.
     #[schemars(with = "Vec<String>", length(min = 1, max = 1000))]
     pub known_by: Option<Vec<String>>,
-    /// Whether they keep it secret. Without tell_if a script never tells it, and a model may be
-    /// talked out of it.
+    /// Whether the characters who know it keep it secret. Without tell_if, a scripted character never tells it, but a
+    /// language model can be talked into revealing it.
     pub secret: bool,
-    /// When a secret may be told. Until then it is in no prompt that answers that person.
+    /// The condition that a person must meet before they may be told the secret. Until then, the secret is left out of
+    /// the prompts for answers to that person.
     #[schemars(with = "PersonConditionTable")]
     pub tell_if: Option<PersonConditionTable>,
-    /// How a first witness says it without a model. Default: the text.
+    /// The words in which a character in known_by tells it when no language model speaks. Default: the text.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub says: Option<String>,
-    /// Words and phrases that ask a first witness for it, besides the words of its text.
+    /// Words and phrases that count as a question about this fact when a person says them to a character in known_by.
+    /// The words of the fact's text always count.
     #[schemars(length(max = 100))]
     pub asked_by: Vec<String>,
     /// Makes it a lie that hides the secret with this id. A person is told the lie until they have heard the secret.
     #[schemars(with = "String")]
     pub covers: Option<String>,
-    /// What a character remarks to a person after it has reached them as gossip from that person's talk.
+    /// A remark that a character makes to a person after learning this fact through gossip about one of that person's
+    /// talks.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub gossip: Option<String>,
 }
@@ -43,11 +47,11 @@ pub struct FactTable {
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct PersonConditionTable {
-    /// The minimum bond that the character must have with them in this talk: one kind line makes
-    /// 0.3, two make 0.5.
+    /// The minimum bond that the character must have with the person in this talk. One kind line raises the bond to
+    /// 0.3, and two raise it to 0.5.
     #[schemars(with = "f64", range(min = 0.0, max = 0.95))]
     pub trust: Option<f64>,
-    /// The ids of facts that they have been told.
+    /// The ids of facts that the person must already have been told.
     #[schemars(length(max = 100))]
     pub knows: Vec<String>,
 }
@@ -57,21 +61,23 @@ pub struct PersonConditionTable {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["name", "description"]))]
 pub struct WorldActionTable {
-    /// A letter, then letters, digits, _ and -.
+    /// The action's name: a letter, followed by letters, digits, _ and -.
     #[schemars(length(min = 1, max = 64))]
     pub name: String,
-    /// What it does and when, for a language model.
+    /// Tells a language model what the action does and when to take it.
     #[schemars(length(min = 1, max = 1000))]
     pub description: String,
     /// A JSON Schema of its arguments, with type = "object". Default: it has none.
     pub parameters: Map<String, Value>,
-    /// Who may do it: characters, places (those at home there) or groups. Default: everybody.
+    /// Who may take the action: characters, groups or places. A place stands for the characters whose home it is.
+    /// Default: everybody.
     #[schemars(with = "Vec<String>", length(min = 1, max = 1000))]
     pub by: Option<Vec<String>>,
-    /// For whom they may do it. Default: for anybody.
+    /// The condition that a person must meet before a character may take the action for them. Default: none.
     #[schemars(with = "PersonConditionTable")]
     pub only_if: Option<PersonConditionTable>,
-    /// When they do it without a model. The rule with the longest phrase in the person's line wins.
+    /// When a character takes the action if no language model speaks. The rule with the longest phrase in the person's
+    /// line wins.
     #[schemars(length(max = 100))]
     pub rules: Vec<ActionRuleTable>,
 }
@@ -81,14 +87,15 @@ pub struct WorldActionTable {
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["when"]))]
 pub struct ActionRuleTable {
-    /// Words and phrases. The person's line must request one of them.
+    /// Words and phrases that trigger the action. The person's line must ask for one of them, and not just mention it.
     #[schemars(length(min = 1, max = 100))]
     pub when: Vec<String>,
-    /// Whether it is enough that the line mentions one. Only for an action that costs the player nothing.
+    /// Whether a mere mention of a phrase in `when` triggers the action. Use this only for an action that costs the
+    /// player nothing.
     pub on_mention: bool,
-    /// The arguments, which must fit the parameters.
+    /// The action's arguments, which must match the schema in `parameters`.
     pub arguments: Map<String, Value>,
-    /// What the character says meanwhile. Default: what they would say anyway.
+    /// What the character says while taking the action. Default: their usual answer to the line.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub says: Option<String>,
 }
