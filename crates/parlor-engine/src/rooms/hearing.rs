@@ -19,8 +19,8 @@ pub struct Hearers<'a> {
 }
 
 impl Hearers<'_> {
-    /// Everybody whom a turn's line can reach, also if they are away just now or their connection has lapsed. So
-    /// nobody who returns in mid-answer hears what was written without them in mind.
+    /// Returns every seat that a turn's line can reach, including members who are away or whose connection has lapsed.
+    /// This ensures that somebody who returns during an answer hears nothing that was written without them in mind.
     pub fn seats_of(room: &Room, turn: &RoomTurn) -> Vec<SeatNumber> {
         let lapses = room.state.lapses.iter();
         let lapsed = lapses.filter(|lapse| lapse.turns.contains(&turn.id));
@@ -31,7 +31,7 @@ impl Hearers<'_> {
         seats
     }
 
-    /// An answer is as private as the most private line in its prompt.
+    /// Returns how private a line is. An answer is as private as the most private line in its prompt.
     pub fn privacy(self, line: &RoomLine) -> Privacy {
         if self.room.is_from_chat(line) || line.crisis_care().is_some() {
             return Privacy::Confided;
@@ -63,7 +63,7 @@ impl Hearers<'_> {
             .any(|seat| self.room.member(seat).is_some_and(RoomMember::is_person))
     }
 
-    /// `None` for a line that they all heard aloud.
+    /// Describes to whom a line was whispered and who missed it. Returns `None` if all the hearers heard it aloud.
     pub fn mark(self, line: &RoomLine) -> Option<HearingMark> {
         let missed: Vec<_> = self.who_missed(line).collect();
         (line.whisper || !missed.is_empty()).then(|| HearingMark {

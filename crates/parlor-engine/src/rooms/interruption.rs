@@ -29,7 +29,8 @@ pub enum Interruption {
 }
 
 impl Meanwhile {
-    /// `shown` is what people have seen of the answer. `None` if it goes on.
+    /// Returns why the answer is interrupted, or `None` if it goes on. `shown` is the part that people have already
+    /// seen.
     pub fn interruption(self, shown: &str) -> Option<Interruption> {
         if self.has_changed {
             return Some(Interruption::Outdated);
@@ -41,7 +42,7 @@ impl Meanwhile {
         (shown.is_empty() || gap <= SAME_BREATH).then_some(Interruption::Overtaken)
     }
 
-    /// As a room shows it.
+    /// Derives from the room's state what has happened to `turn` since it began.
     pub fn of(room: &Room, turn: &RoomTurn) -> Self {
         let mut later = room.state.turns.iter().skip_while(|one| *one != turn);
         let is_pending = later.next().is_some();

@@ -71,7 +71,7 @@ pub struct PersonLine {
 }
 
 impl RoomRules {
-    /// `None` for a world without rooms.
+    /// Reads a world's rules for rooms. Returns `None` if the world has no rooms.
     pub(crate) fn of(world: &Arc<World>, seed: u64) -> Result<Option<Self>, EngineError> {
         let gossip = settings::of(world)?;
         Ok(Rooms::of(world)?.map(|settings| Self {
@@ -148,7 +148,8 @@ impl RoomRules {
         true
     }
 
-    /// A line from a store of an earlier format has no mark.
+    /// Returns the care that a line calls for. Lines from a store of an earlier format have no mark, so the text of an
+    /// unmarked line is assessed, unless it was called a false alarm.
     fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
         let of_text = || {
             self.care_of_text(&line.text)
@@ -403,7 +404,7 @@ fn is_awaited(room: &Room, turn: &RoomTurn) -> bool {
     audience.any(|seat| is_person(*seat) && attends(room, turn, *seat))
 }
 
-/// What a person said just before a painful line may have been its beginning.
+/// Cancels the pending gossip about a person. What they said just before a painful line may have been its beginning.
 fn withhold_gossip(room: &mut Room, person: SeatNumber) {
     room.state
         .turns

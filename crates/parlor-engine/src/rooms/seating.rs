@@ -58,8 +58,8 @@ impl RoomRules {
         }
     }
 
-    /// Names the members of `other` for a prompt in `room`: who is in both goes by their name in `room`, and nobody
-    /// else passes for one of its members.
+    /// Names the members of `other` for a prompt in `room`: a member of both rooms gets their name in `room`, and
+    /// nobody else gets a name that could be mistaken for one of its members.
     pub fn name_as_in(other: &mut Room, room: &Room) {
         let mut taken = NamesInTalk::of(room.members.iter().map(|member| member.name.as_str()));
         for member in &mut other.members {
@@ -230,13 +230,13 @@ fn free_name(room: &Room, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -
     NamesInTalk::of(others.chain(reserved)).take(wanted)
 }
 
-/// What the room's characters are called for short.
+/// The first names of those characters in the room whose names have several words.
 fn first_names(room: &Room) -> impl Iterator<Item = &str> {
     let characters = room.members.iter().filter(|member| !member.is_person());
     characters.filter_map(|member| Some(member.name.split_once(' ')?.0))
 }
 
-/// The members who need a number, each with it.
+/// Returns the members whose names look like another's, each with a numbered name.
 fn namesakes(room: &Room) -> Vec<(SeatNumber, Name)> {
     let mut members: Vec<_> = room.members.iter().collect();
     members.sort_by_key(|one| (!is_undisguised(&one.name), one.seat));

@@ -14,7 +14,7 @@ pub(super) struct CompiledLanguages {
 }
 
 impl CompiledLanguages {
-    /// None of the files may have [`LanguageFile::problems`].
+    /// Compiles and indexes the phrases of the files, none of which may have [`LanguageFile::problems`].
     pub(super) fn new(files: Vec<LanguageFile>) -> Self {
         let phrases = files.iter().map(|file| {
             let words = NamedWords::new(&file.words);

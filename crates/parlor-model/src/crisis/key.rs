@@ -34,7 +34,7 @@ impl Key {
         (u64::BITS - self.0.leading_zeros()).div_ceil(LETTER_BITS) as usize
     }
 
-    /// Only its masked letters, for [`Self::masked_like`]. `None` if it has none.
+    /// Returns a key with only this key's masked letters, for [`Self::masked_like`], or `None` if it has none.
     pub(super) fn mask(self) -> Option<Self> {
         let places = (0..KEY_LETTERS as u32).map(|letter| MASKED << (letter * LETTER_BITS));
         let mask = places.filter(|place| self.0 & place == *place).sum();

@@ -257,7 +257,8 @@ impl CrisisHelp {
             .any(|line| line.found.is_some_and(|found| found.is_outright))
     }
 
-    /// The person's latest lines, newest first.
+    /// Assesses the person's latest lines for pain, newest first. Each of `lines` has a flag that says whether the
+    /// person said it.
     fn latest_pain<'a>(
         &self,
         lines: impl IntoIterator<Item = (bool, &'a str)>,

@@ -369,8 +369,8 @@ impl<'a> PhraseSearch<'a> {
         }
     }
 
-    /// For phrases of a single word, which other languages would spell by chance if blanks did not count: the Slovak
-    /// `umrel*` in `um relatório`.
+    /// Creates a matcher that does not match across blanks. It is for phrases of a single word, which other languages
+    /// would otherwise spell by chance: the Slovak `umrel*` in `um relatório`.
     pub(super) fn of_whole_words(text: &'a Letters, has_blanks: bool) -> Self {
         Self {
             gap_max: if has_blanks { Gap::None } else { Gap::Word },
@@ -378,7 +378,8 @@ impl<'a> PhraseSearch<'a> {
         }
     }
 
-    /// For a language in which "of" is not "off", and "nose" is not "noose".
+    /// Sets whether doubled letters are significant, as in a language in which "of" is not "off", and "nose" is not
+    /// "noose".
     pub(super) fn counting_doubles(mut self, counts_doubles: bool) -> Self {
         self.counts_doubles = counts_doubles;
         self
@@ -476,7 +477,8 @@ impl<'a> PhraseSearch<'a> {
             || self.text.gap(at + 1) == Gap::Word && is(at + 1)
     }
 
-    /// When `want to` is written as one word, one `t` is dropped as a doubled letter.
+    /// Returns true if the letter at `at` follows the previous one without a gap. When `want to` is written as one
+    /// word, one `t` is dropped as a doubled letter.
     fn is_joined(&self, at: usize) -> bool {
         at > 0 && self.text.gap(at) == Gap::None
     }
@@ -492,7 +494,7 @@ impl<'a> PhraseSearch<'a> {
         is_alone(before) && is_alone(from.at) && letter(before) == letter(from.at)
     }
 
-    /// A phrase stays within a sentence.
+    /// Returns true if a match may continue at `from`. A phrase never crosses the end of a sentence.
     fn can_go_on(&self, from: PhrasePosition) -> bool {
         from.is_first || self.text.gap(from.at) < Gap::Sentence
     }

@@ -70,7 +70,7 @@ impl SeatMerge {
         }
     }
 
-    /// If both seats have a value, the account's is kept.
+    /// Moves the value of the merged seat to the account's seat. If both seats have a value, the account's is kept.
     fn keys<T>(self, by_seat: &mut BTreeMap<SeatNumber, T>) {
         if let Some(value) = by_seat.remove(&self.from) {
             by_seat.entry(self.into).or_insert(value);

@@ -47,7 +47,8 @@ statements! {
         => sqlite: SKIP;
 }
 
-/// PostgreSQL's way for nearly every line: a room that exists, and no line that changes.
+/// Builds the single statement with which PostgreSQL stores nearly every line. The room must exist, and no earlier line
+/// may change.
 pub(super) fn append_at_once(room: &Room, members: &[&RoomMember], lines: &[RoomLine]) -> Query {
     query!(
         APPEND_AT_ONCE,
@@ -114,7 +115,8 @@ impl RoomRevision {
         }
     }
 
-    /// Returns false and writes nothing unless it is the room's next revision, and its new lines are new.
+    /// Writes the room, its members and its lines. Returns false and writes nothing if this is not the room's next
+    /// revision, or if one of the new lines is already stored.
     pub(super) async fn write(self, tx: &SqlTransaction) -> bool {
         if let Some(replaces_note) = self.replaces_note {
             tx.run(replaces_note.erasing()).await;
@@ -129,7 +131,7 @@ impl RoomRevision {
     }
 }
 
-/// Adds or overwrites lines, and does nothing that follows from that.
+/// Builds the query that inserts or overwrites lines. It changes nothing else, such as the room or its deliveries.
 pub(super) fn write_lines(room: ConversationId, lines: &[RoomLine]) -> Query {
     let audience = |line: &RoomLine| {
         let seats: Vec<_> = line.audience.iter().map(u32::to_string).collect();

@@ -15,22 +15,23 @@ use uuid::Uuid;
 /// How many of the person's latest rooms with the character are searched.
 const ROOMS_MAX: u32 = 200;
 
+/// Whose memory is searched, and for which listeners.
 pub(super) struct MemorySearch {
     pub(super) world: Arc<World>,
     pub(super) character: Slug,
-    /// Older lines were heard by an earlier character with the same slug.
+    /// When the character joined the world. Older lines were heard by an earlier character with the same slug.
     pub(super) character_since: Option<DateTime<Utc>>,
     /// The person who asks.
     pub(super) person: Option<Uuid>,
     /// The people who will hear what is recalled.
     pub(super) listeners: Vec<Uuid>,
-    /// False if the character knows nothing beyond this talk.
+    /// True if the character remembers the person beyond this talk.
     pub(super) is_lasting: bool,
     /// True if the person and the character are alone together.
     pub(super) is_alone: bool,
-    /// True if the person is addressed, and no other person listens.
+    /// Whether the person's notes may be used: the person is addressed, and no other person listens.
     pub(super) has_notes: bool,
-    /// `None` for the notebook.
+    /// The talk in which the answer will be given. `None` when the search is for the notebook.
     pub(super) here: Option<TalkAtHand>,
 }
 
@@ -42,7 +43,8 @@ pub(super) struct TalkAtHand {
     pub(super) audience: Vec<SeatNumber>,
     pub(super) to: SeatNumber,
     pub(super) addressee: Name,
-    /// Lines from this order on came after the one that is being written.
+    /// The order of the first line that is too late to be recalled, because it came after the line that is being
+    /// written.
     pub(super) before: u32,
 }
 

@@ -15,7 +15,7 @@ use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::Store;
 use std::collections::HashMap;
 
-/// For a line whose text is replaced by `replacement`, or deleted if that is empty.
+/// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
 pub(crate) async fn withhold_for_line(
     runner: &StepRunner,
     talk: &Room,

@@ -142,7 +142,8 @@ impl RoomHost {
     }
 }
 
-/// False if a line or its audience has changed since `seen`, or an account has been deleted or handed over with its lines.
+/// Checks that the room's past is still as in `seen`. Returns false if a line or its audience has changed, or an
+/// account has been deleted or handed over with its lines.
 fn has_same_past(room: &Room, seen: &Room) -> bool {
     let is_kept = |member: &RoomMember| {
         let now = room.member(member.seat);

@@ -117,7 +117,7 @@ impl RoomHost {
     }
 }
 
-/// A request that the room's state rules out.
+/// The error for a request that the room's state rules out.
 fn impossible(why: &'static str) -> RoomError {
     ChatError::Impossible(why).into()
 }

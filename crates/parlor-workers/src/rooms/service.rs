@@ -536,7 +536,7 @@ impl RoomHost {
         Ok(())
     }
 
-    /// A new code: the room's id, and a secret.
+    /// Creates an invitation code, which consists of the room's id and a secret.
     fn invitation_to(&self, room: ConversationId) -> String {
         format!("{}{}", room.0.simple(), (self.ids)().simple())
     }
@@ -625,7 +625,7 @@ fn is_any_present(room: &Room, seats: &[SeatNumber]) -> bool {
         .any(|seat| room.member(*seat).is_some_and(RoomMember::is_present))
 }
 
-/// The code of an invitation that may be given as a link.
+/// Extracts the code from an invitation, which is either a link or the code itself.
 fn code_of(invitation: &str) -> &str {
     let link = invitation.trim().trim_end_matches('/');
     link.rsplit('/').next().unwrap_or_default()

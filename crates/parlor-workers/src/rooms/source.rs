@@ -101,7 +101,7 @@ fn is_outdated(before: &Room, room: &Room) -> bool {
         || room.state.story_told_to != before.state.story_told_to
 }
 
-/// What members see of each other.
+/// Lists what members see of each other: the seat, the name, and whether the member is present.
 fn presence(room: &Room) -> impl Iterator<Item = (SeatNumber, &str, bool)> {
     room.seated()
         .map(|member| (member.seat, member.name.as_str(), member.is_present()))

@@ -54,7 +54,8 @@ pub(super) enum ToEveryone {
 }
 
 impl ToEveryone {
-    /// `said` are the words of the clause, and `is_name` knows those of the members' names.
+    /// Recognises a clause that calls on everyone or asks them something. `said` holds the words of the clause, and
+    /// `is_name` tells whether a word is part of a member's name.
     pub(super) fn of(
         clause: &str,
         said: &[Word],
@@ -79,7 +80,7 @@ impl ToEveryone {
     }
 }
 
-/// Where these phrases stand: the index of the first word, and that after the last.
+/// Finds these phrases in `said`. Yields the index of each match's first word, and the index after its last.
 fn places<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
     phrases.iter().flat_map(move |phrase| {
         let length = phrase.split(' ').count();
