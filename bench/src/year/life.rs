@@ -318,7 +318,7 @@ async fn with_owners(
         store
             .create_account(&account, &PasswordHash(String::new()))
             .await?;
-        let companions = newcomers::around(
+        let companions = newcomers::first_companions(
             &world.cast[0],
             &world,
             producer.generator().rules(),

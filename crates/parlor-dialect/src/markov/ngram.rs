@@ -57,7 +57,7 @@ impl NGram {
     }
 
     /// Returns a uniformly distributed hash for sampling keys, by Fibonacci hashing of both halves.
-    pub(super) fn spread(self) -> u64 {
+    pub(super) fn sampling_hash(self) -> u64 {
         let [low, high] = [self.0 as u64, (self.0 >> 64) as u64];
         (low ^ high.rotate_left(29)).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 16
     }

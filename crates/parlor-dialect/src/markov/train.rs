@@ -256,7 +256,7 @@ impl Grams {
             let excess = (self.keys.len() - target) as u64;
             let candidates = self.counts.iter().filter(|count| **count == rare).count() as u64;
             let keeps = |key: NGram, count: u32| {
-                count != rare || key.spread() % candidates.max(1) >= excess
+                count != rare || key.sampling_hash() % candidates.max(1) >= excess
             };
             let mut kept = 0;
             for at in 0..self.keys.len() {

@@ -7,7 +7,12 @@ use parlor_model::{Character, Dice, Mood, NewCompanion, World};
 use std::collections::BTreeMap;
 
 /// Draws `count` companions for a person, each from the whole cast.
-pub fn drawn(world: &World, rules: &CompanionRules, count: usize, dice: Dice) -> Vec<NewCompanion> {
+pub fn draw_companions(
+    world: &World,
+    rules: &CompanionRules,
+    count: usize,
+    dice: Dice,
+) -> Vec<NewCompanion> {
     let mut roll = dice.roll("seed");
     let cast = (0..count).filter_map(|_| roll.pick(&world.cast));
     new_companions(cast.map(AsRef::as_ref), rules, dice)
@@ -21,7 +26,7 @@ pub fn candidates(world: &World) -> impl Iterator<Item = &Character> {
 
 /// The companions of a person who has chosen their first: a copy of that character, plus copies of others. No
 /// character repeats until all have been used.
-pub fn around(
+pub fn first_companions(
     chosen: &Character,
     world: &World,
     rules: &CompanionRules,

@@ -134,7 +134,7 @@ struct WriteTimeout {
 
 impl WriteTimeout {
     async fn wait_for(&self, sending: impl Future<Output = io::Result<()>>) -> io::Result<()> {
-        let over = async {
+        let deadline = async {
             let leaving = timeout(self.send_time_max, self.shutdown.cancelled()).await;
             if leaving.is_ok() {
                 sleep(CLOSE_TIMEOUT).await;
@@ -143,7 +143,7 @@ impl WriteTimeout {
         tokio::select! {
             biased;
             sent = sending => sent,
-            () = over => Err(io::ErrorKind::TimedOut.into()),
+            () = deadline => Err(io::ErrorKind::TimedOut.into()),
         }
     }
 }

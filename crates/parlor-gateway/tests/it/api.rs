@@ -246,7 +246,7 @@ async fn readiness_reports_why_each_dependency_is_unavailable() {
         (ready.status, &ready.json()["status"]),
         (StatusCode::OK, &json!("ready"))
     );
-    house.set_away(true);
+    house.set_unavailable(true);
     let unready = get(&app, "/ready").await;
     assert_eq!(unready.status, StatusCode::SERVICE_UNAVAILABLE);
     insta::assert_json_snapshot!("unready", unready.json());

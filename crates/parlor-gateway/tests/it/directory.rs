@@ -46,7 +46,7 @@ pub(crate) fn register_bots(house: &House, world: &str) {
 #[async_trait]
 impl BotApi for House {
     async fn ask(&self, _: &Slug, request: BotRequest) -> Result<BotReply, BotError> {
-        self.ask()?;
+        self.check_available()?;
         match request {
             BotRequest::Say { key, .. } if key.is_empty() => Err(BotError::refused(
                 "unknown_key",
@@ -68,7 +68,7 @@ impl BotApi for House {
     }
 
     async fn holder(&self, _: &str) -> Result<KeyHolder, BotError> {
-        self.ask()?;
+        self.check_available()?;
         Err(BotError::refused(
             "unknown_key",
             "this key speaks for nobody",

@@ -483,9 +483,9 @@ async fn every_operation_answers_as_documented() {
             let answer = call(holes).await;
             check(&document, &operation, &answer);
         }
-        house.set_away(true);
+        house.set_unavailable(true);
         let away = call(["friends", &talk, "localhost"]).await;
-        house.set_away(false);
+        house.set_unavailable(false);
         check(&document, &operation, &away);
         if operation.path == "/me/password" {
             // Marla has another password now.

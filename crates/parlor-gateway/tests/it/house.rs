@@ -161,7 +161,7 @@ pub(crate) fn message(conversation: ConversationId, order: u32) -> Message {
 /// A store, with stand-ins for the bus and the workers. All of it can be made unavailable.
 pub(crate) struct House {
     pub(crate) store: SqliteStore,
-    away: AtomicBool,
+    is_unavailable: AtomicBool,
     pub(crate) log_reads: AtomicU64,
     pub(crate) started: Mutex<Vec<StartRequest>>,
     pub(crate) ops_data: OpsData,
@@ -176,19 +176,19 @@ impl House {
         wait(store.migrate());
         Self {
             store,
-            away: AtomicBool::new(false),
+            is_unavailable: AtomicBool::new(false),
             log_reads: AtomicU64::new(0),
             started: Mutex::default(),
             ops_data: OpsData::default(),
         }
     }
 
-    pub(crate) fn set_away(&self, away: bool) {
-        self.away.store(away, Ordering::SeqCst);
+    pub(crate) fn set_unavailable(&self, is_unavailable: bool) {
+        self.is_unavailable.store(is_unavailable, Ordering::SeqCst);
     }
 
-    pub(crate) fn ask(&self) -> PortResult<()> {
-        if self.away.load(Ordering::SeqCst) {
+    pub(crate) fn check_available(&self) -> PortResult<()> {
+        if self.is_unavailable.load(Ordering::SeqCst) {
             return Err(PortError::retryable("the store", "it is away"));
         }
         Ok(())
@@ -202,7 +202,7 @@ impl RequestQuota for House {
     }
 }
 
-fn not_here<T>() -> PortResult<T> {
+fn unsupported<T>() -> PortResult<T> {
     Err(PortError::terminal(
         "the house",
         "the gateway does not need this",
@@ -221,29 +221,29 @@ impl Bus for House {
     }
 
     async fn declare(&self, _: &Topology) -> PortResult<()> {
-        not_here()
+        unsupported()
     }
 
     async fn remove(&self, _: &Slug, _: &[String]) -> PortResult<()> {
-        not_here()
+        unsupported()
     }
 
     fn forget(&self, _: &Slug, _: &[String]) {}
 
     async fn note(&self, _: &str, _: Option<&str>, _: Bytes) -> PortResult<()> {
-        not_here()
+        unsupported()
     }
 
     async fn publish(&self, batch: &[OutgoingEnvelope]) -> Vec<PortResult<()>> {
-        batch.iter().map(|_| not_here()).collect()
+        batch.iter().map(|_| unsupported()).collect()
     }
 
     async fn subscribe(&self, _: SubscribeOptions) -> PortResult<Box<dyn Subscription>> {
-        not_here()
+        unsupported()
     }
 
     async fn inboxes(&self, names: &[String]) -> PortResult<Vec<InboxStatus>> {
-        self.ask()?;
+        self.check_available()?;
         Ok(names.iter().map(|name| self.ops_data.inbox(name)).collect())
     }
 
@@ -252,17 +252,17 @@ impl Bus for House {
     }
 
     async fn dead_letters(&self, _: &Slug, limit: usize) -> PortResult<Vec<DeadLetter>> {
-        self.ask()?;
+        self.check_available()?;
         Ok(self.ops_data.letters().into_iter().take(limit).collect())
     }
 
     async fn replay_dead_letters(&self, _: &Slug, ids: &[String]) -> PortResult<u64> {
-        self.ask()?;
+        self.check_available()?;
         Ok(self.ops_data.take_letters(ids))
     }
 
     async fn drop_dead_letters(&self, _: &Slug, ids: &[String]) -> PortResult<u64> {
-        self.ask()?;
+        self.check_available()?;
         Ok(self.ops_data.take_letters(ids))
     }
 
@@ -276,7 +276,7 @@ impl Director for House {
         world: &Slug,
         request: StartRequest,
     ) -> Result<StartResult, DirectorError> {
-        self.ask()?;
+        self.check_available()?;
         match request.topic.as_deref() {
             Some("panic") => panic!("a handler's mistake"),
             Some("refuse") => return Err(DirectorError::Refused("not today".to_owned())),

@@ -239,12 +239,12 @@ async fn no_event_is_lost_during_a_store_outage() {
     let mut client = Client::connect(address, "/api/events", None).await;
     house.say(TALK, 4);
     assert_eq!(client.orders(1).await, [4]);
-    house.set_away(true);
+    house.set_unavailable(true);
     house.say(TALK, 5);
     let mut refused = Client::connect(address, "/api/events", None).await;
     assert!(refused.head[0].contains("503"), "{:?}", refused.head);
     assert_eq!(refused.event().await, None);
-    house.set_away(false);
+    house.set_unavailable(false);
     assert_eq!(client.orders(1).await, [5]);
 }
 

@@ -469,7 +469,7 @@ async fn stats_come_from_the_roles_and_are_cached_for_a_second() {
             "outboxDepth": 3, "messagesLost": 3, "liveViewers": 0
         })
     );
-    house.set_away(true);
+    house.set_unavailable(true);
     assert_eq!(
         get(&app, "/api/stats").await.json(),
         stats,

@@ -41,7 +41,7 @@ async fn a_role_serves_only_health_readiness_and_metrics() {
     let (house, app) = listener(false);
     assert_eq!(get(&app, "/health").await.json()["role"], "character");
     assert_eq!(get(&app, "/metrics").await.status, StatusCode::OK);
-    house.set_away(true);
+    house.set_unavailable(true);
     assert_eq!(
         get(&app, "/ready").await.status,
         StatusCode::SERVICE_UNAVAILABLE

@@ -397,9 +397,9 @@ async fn the_validate_route_checks_a_token() {
 async fn signing_in_reports_an_unavailable_store() {
     let (house, app) = app();
     registered(&app, "marla").await;
-    house.set_away(true);
+    house.set_unavailable(true);
     let answer = form(&app, "/login", "username=marla&password=two+wet+umbrellas").await;
     assert_eq!(answer.code(), "unavailable");
-    house.set_away(false);
+    house.set_unavailable(false);
     tokens(&app, "marla").await;
 }

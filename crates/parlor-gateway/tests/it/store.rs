@@ -22,7 +22,7 @@ impl<Port: ?Sized> Delegate<Port> for House {
         if method == "changes" {
             self.log_reads.fetch_add(1, Ordering::SeqCst);
         }
-        self.ask()
+        self.check_available()
     }
 }
 

@@ -36,7 +36,7 @@ impl CharacterCompletion for House {
         asked: CompletionRequest,
         listener: CompletionListener,
     ) -> Result<Said, CompletionError> {
-        self.ask()?;
+        self.check_available()?;
         let Some(last) = asked.lines.last() else {
             return Ok(said("Hello!"));
         };
@@ -411,7 +411,7 @@ async fn errors_have_the_documented_form() {
         let failed = post(&app, CHAT, &chat(failure, &json!({}))).await;
         assert_eq!(failed.header("x-should-retry"), "false");
     }
-    house.set_away(true);
+    house.set_unavailable(true);
     let away = post(&app, CHAT, &chat("x", &json!({}))).await;
     assert_eq!(
         (away.status.as_u16(), away.header("retry-after")),

@@ -278,7 +278,7 @@ async fn a_world_for_signed_in_people_stays_closed() {
 #[tokio::test]
 async fn an_unavailable_store_is_reported_as_retryable() {
     let (house, app) = app();
-    house.set_away(true);
+    house.set_unavailable(true);
     for path in [
         START.to_owned(),
         format!("/api/conversations/{TALK}"),

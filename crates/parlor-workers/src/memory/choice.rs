@@ -47,11 +47,11 @@ impl RecallScope for MemoryChoice<'_> {
     }
 
     fn is_by_somebody_named(&self, found: FoundLine<'_>) -> bool {
-        let here = self.reach.reading.search.here.as_ref();
+        let current = self.reach.reading.search.current_talk.as_ref();
         let name = match self.reach.source_of(found) {
             MemorySource::Heard(name) => Some(name),
-            MemorySource::Own => here.map(|here| here.room.name_of(here.speaker)),
-            MemorySource::Notebook => here.map(|here| here.addressee.clone()),
+            MemorySource::Own => current.map(|current| current.room.name_of(current.speaker)),
+            MemorySource::Notebook => current.map(|current| current.addressee.clone()),
         };
         name.is_some_and(|name| {
             let mut mentioned = self.mentioned.borrow_mut();

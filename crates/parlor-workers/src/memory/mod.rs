@@ -207,7 +207,10 @@ impl TalkMemory {
     ) -> PortResult<Arc<TurnRecall>> {
         let store = &**self.runner.store();
         let mut memory = PersonMemory::default();
-        if let Some(of) = search.acquaintance().filter(|_| search.is_lasting) {
+        if let Some(of) = search
+            .acquaintance()
+            .filter(|_| search.remembers_other_talks)
+        {
             memory = store.memory(&of).await?;
             if search.has_chats() {
                 let first_in_sight = in_sight.iter().map(|line| line.order).min().unwrap_or(0);

@@ -8,7 +8,7 @@
 
 use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
-use super::search::{MemorySearch, TalkAtHand};
+use super::search::{CurrentTalk, MemorySearch};
 use super::written::written_index;
 use crate::past_cache::{PastSnapshot, PastSource};
 use parlor_engine::rooms::{Hearers, RoomRules};
@@ -102,9 +102,9 @@ impl<'a> MemoryReach<'a> {
             .into_iter()
             .filter_map(|snapshot| Some((snapshot.index, SourceKind::of(search, snapshot.room)?)))
             .unzip();
-        let here = search.here.as_ref();
-        let related = here
-            .map(|here| RelatedTalks::of(&here.room, &indexes))
+        let current = search.current_talk.as_ref();
+        let related = current
+            .map(|current| RelatedTalks::of(&current.room, &indexes))
             .unwrap_or_default();
 
         indexes.insert(
@@ -133,17 +133,19 @@ impl<'a> MemoryReach<'a> {
     /// Returns who said a line, under their current name.
     pub(super) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
         let seat = found.indexed.line.seat;
-        let here = self.reading.search.here.as_ref();
-        match (&self.kinds[found.source], here) {
+        let current = self.reading.search.current_talk.as_ref();
+        match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => MemorySource::Notebook,
             _ if found.indexed.line.is_narration() => MemorySource::Heard(NARRATOR.into()),
             (SourceKind::Chats, _) if seat == CHARACTER_SEAT => MemorySource::Own,
-            (SourceKind::Chats, Some(here)) => MemorySource::Heard(here.addressee.clone()),
-            (SourceKind::Here, Some(here)) if seat == here.speaker => MemorySource::Own,
-            (SourceKind::Here, Some(here)) => MemorySource::Heard(here.room.name_of(seat)),
+            (SourceKind::Chats, Some(current)) => MemorySource::Heard(current.addressee.clone()),
+            (SourceKind::Here, Some(current)) if seat == current.speaker => MemorySource::Own,
+            (SourceKind::Here, Some(current)) => MemorySource::Heard(current.room.name_of(seat)),
             (SourceKind::Chats | SourceKind::Here, None) => MemorySource::Heard(NAMELESS.into()),
             (SourceKind::Room(other), _) if seat == other.character => MemorySource::Own,
-            (SourceKind::Room(other), _) => MemorySource::Heard(other.renamed(here).name_of(seat)),
+            (SourceKind::Room(other), _) => {
+                MemorySource::Heard(other.renamed(current).name_of(seat))
+            }
         }
     }
 
@@ -151,20 +153,23 @@ impl<'a> MemoryReach<'a> {
     /// not hear it.
     pub(super) fn hearing_of(&self, found: FoundLine<'_>) -> (Privacy, Option<HearingMark>) {
         let line = &found.indexed.line;
-        match (&self.kinds[found.source], &self.reading.search.here) {
-            (SourceKind::Here, Some(here)) => {
-                (hearers(here).privacy(line), hearers(here).mark(line))
+        match (&self.kinds[found.source], &self.reading.search.current_talk) {
+            (SourceKind::Here, Some(current)) => {
+                (hearers(current).privacy(line), hearers(current).mark(line))
             }
             _ => (Privacy::Confided, None),
         }
     }
 
-    fn is_known_here(&self, here: &TalkAtHand, line: &RoomLine) -> bool {
+    fn is_known_here(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let listens = |person| self.reading.search.listeners.contains(&person);
-        let is_shared = hearers(here).may_hear(line);
+        let is_shared = hearers(current).may_hear(line);
         let is_gossip_about_absent = line.passes_on.is_some() && !line.account.is_some_and(listens);
-        line.order < here.before && has_heard(&here.speaker) && is_shared && !is_gossip_about_absent
+        line.order < current.before
+            && has_heard(&current.speaker)
+            && is_shared
+            && !is_gossip_about_absent
     }
 
     fn is_known_from(&self, other: &OtherRoom, line: &RoomLine) -> bool {
@@ -181,10 +186,10 @@ impl<'a> MemoryReach<'a> {
     }
 }
 
-fn hearers(here: &TalkAtHand) -> Hearers<'_> {
+fn hearers(current: &CurrentTalk) -> Hearers<'_> {
     Hearers {
-        room: &here.room,
-        seats: &here.audience,
+        room: &current.room,
+        seats: &current.audience,
     }
 }
 
@@ -194,10 +199,10 @@ impl RecallScope for MemoryReach<'_> {
             search, forgetting, ..
         } = self.reading;
         let line = &found.indexed.line;
-        let here = search
-            .here
+        let current = search
+            .current_talk
             .as_ref()
-            .filter(|here| here.room.id == found.talk.id);
+            .filter(|current| current.room.id == found.talk.id);
         let is_from_unrelated = || {
             let is_since = search
                 .person
@@ -205,9 +210,9 @@ impl RecallScope for MemoryReach<'_> {
             is_since && !self.related.contains(found.talk.id)
         };
 
-        let is_known = match (&self.kinds[found.source], here) {
+        let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
-            (_, Some(here)) => self.is_known_here(here, line),
+            (_, Some(current)) => self.is_known_here(current, line),
             (_, None) if line.is_narration() => false,
             (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
             (SourceKind::Room(other), None) => {
@@ -233,29 +238,33 @@ impl SourceKind {
         };
 
         if search
-            .here
+            .current_talk
             .as_ref()
-            .is_some_and(|here| here.room.id == room.id)
+            .is_some_and(|current| current.room.id == room.id)
         {
             return Some(Self::Here);
         }
 
-        let character = room.members.iter().find(|member| match &search.here {
-            Some(here) => member.character == here.character,
-            None => member
-                .character
-                .as_ref()
-                .is_some_and(|me| me.slug == search.character),
-        })?;
+        let character = room
+            .members
+            .iter()
+            .find(|member| match &search.current_talk {
+                Some(current) => member.character == current.character,
+                None => member
+                    .character
+                    .as_ref()
+                    .is_some_and(|me| me.slug == search.character),
+            })?;
 
         let people = search
             .listeners
             .iter()
             .map(|person| room.seat_of(*person).map(Some));
         let mut listeners = people.collect::<Option<Vec<_>>>()?;
-        if let Some(here) = &search.here {
-            let seats = here.audience.iter();
-            let characters = seats.filter_map(|seat| here.room.member(*seat)?.character.as_ref());
+        if let Some(current) = &search.current_talk {
+            let seats = current.audience.iter();
+            let characters =
+                seats.filter_map(|seat| current.room.member(*seat)?.character.as_ref());
             listeners.extend(characters.map(|one| Some(room.character(one)?.seat)));
         }
 
@@ -269,11 +278,11 @@ impl SourceKind {
 }
 
 impl OtherRoom {
-    fn renamed(&self, here: Option<&TalkAtHand>) -> &Room {
+    fn renamed(&self, current: Option<&CurrentTalk>) -> &Room {
         self.renamed.get_or_init(|| {
             let mut room = Room::clone(&self.room);
-            match here {
-                Some(here) => RoomRules::name_as_in(&mut room, &here.room),
+            match current {
+                Some(current) => RoomRules::name_as_in(&mut room, &current.room),
                 None => RoomRules::tell_apart(&mut room),
             }
             room

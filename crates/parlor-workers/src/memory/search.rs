@@ -26,17 +26,17 @@ pub(super) struct MemorySearch {
     /// The people who will hear what is recalled.
     pub(super) listeners: Vec<Uuid>,
     /// True if the character remembers the person beyond this talk.
-    pub(super) is_lasting: bool,
+    pub(super) remembers_other_talks: bool,
     /// True if the person and the character are alone together.
     pub(super) is_alone: bool,
     /// Whether the person's notes may be used: the person is addressed, and no other person listens.
     pub(super) has_notes: bool,
     /// The talk in which the answer will be given. `None` when the search is for the notebook.
-    pub(super) here: Option<TalkAtHand>,
+    pub(super) current_talk: Option<CurrentTalk>,
 }
 
 /// The talk in which the character is about to speak.
-pub(super) struct TalkAtHand {
+pub(super) struct CurrentTalk {
     pub(super) room: Room,
     pub(super) speaker: SeatNumber,
     pub(super) character: Option<RoomCharacter>,
@@ -56,7 +56,7 @@ impl MemorySearch {
     ) -> Self {
         let person = context.account_at(context.turn.asker);
         let listeners = context.listeners();
-        let is_lasting =
+        let remembers_other_talks =
             world.memory.people == PeopleMemory::Always && !context.room.state.options.is_blank;
 
         Self {
@@ -64,12 +64,12 @@ impl MemorySearch {
             character: context.me.slug.clone(),
             character_since: context.me.since,
             person,
-            is_lasting: is_lasting && person.is_some(),
+            remembers_other_talks: remembers_other_talks && person.is_some(),
             is_alone: person.is_some() && context.confidant() == person,
             has_notes: context.account_at(context.turn.to) == person
                 && listeners == person.as_slice(),
             listeners,
-            here: Some(TalkAtHand {
+            current_talk: Some(CurrentTalk {
                 room: context.room.clone(),
                 speaker: context.turn.speaker,
                 character: context.speaker.character.clone(),
@@ -88,10 +88,10 @@ impl MemorySearch {
             world,
             person: Some(of.owner),
             listeners: vec![of.owner],
-            is_lasting: true,
+            remembers_other_talks: true,
             is_alone: true,
             has_notes: true,
-            here: None,
+            current_talk: None,
         }
     }
 
@@ -104,16 +104,19 @@ impl MemorySearch {
     }
 
     pub(super) fn addressed_person(&self) -> Option<Uuid> {
-        let here = self.here.as_ref()?;
-        here.room.member(here.to)?.account
+        let current = self.current_talk.as_ref()?;
+        current.room.member(current.to)?.account
     }
 
     /// Returns true if the person's other chats are searched. They are not for a person's own
     /// companion, because those chats were with its kind of character and not with the companion
     /// itself.
     pub(super) fn has_chats(&self) -> bool {
-        let me = self.here.as_ref().and_then(|here| here.character.as_ref());
-        self.is_lasting && self.is_alone && me.is_none_or(|me| me.companion.is_none())
+        let me = self
+            .current_talk
+            .as_ref()
+            .and_then(|current| current.character.as_ref());
+        self.remembers_other_talks && self.is_alone && me.is_none_or(|me| me.companion.is_none())
     }
 
     /// Updates the indexes and returns them. `has_older_lines` says whether the current talk has
@@ -135,9 +138,9 @@ impl MemorySearch {
         has_older_lines: bool,
     ) -> PortResult<Option<PastSource>> {
         let chat = self
-            .here
+            .current_talk
             .as_ref()
-            .map(|here| &here.room)
+            .map(|current| &current.room)
             .filter(|room| room.is_chat());
         let is_needed = self.has_chats() || chat.is_some() && has_older_lines;
         let Some(of) = self.acquaintance().filter(|_| is_needed) else {
@@ -152,15 +155,15 @@ impl MemorySearch {
     }
 
     async fn rooms(&self, runner: &StepRunner) -> PortResult<Vec<PastSource>> {
-        let mut rooms = match self.acquaintance().filter(|_| self.is_lasting) {
+        let mut rooms = match self.acquaintance().filter(|_| self.remembers_other_talks) {
             Some(of) => runner.store().shared_rooms(&of, ROOMS_MAX).await?,
             None => Vec::new(),
         };
-        let here = self.here.as_ref().map(|here| &here.room);
-        if let Some(here) =
-            here.filter(|here| !here.is_chat() && rooms.iter().all(|(id, _)| *id != here.id))
+        let current = self.current_talk.as_ref().map(|current| &current.room);
+        if let Some(current) = current
+            .filter(|current| !current.is_chat() && rooms.iter().all(|(id, _)| *id != current.id))
         {
-            rooms.push((here.id, here.revision));
+            rooms.push((current.id, current.revision));
         }
 
         let mut sources = Vec::new();

@@ -43,9 +43,9 @@ pub(super) fn for_talk<'a>(reach: &MemoryReach<'a>) -> &'a str {
         .related
         .branched_off_at
         .is_some_and(|at| at <= memory.through);
-    match &search.here {
+    match &search.current_talk {
         _ if !search.has_chats() || is_of_source => "",
-        Some(here) if is_pinned(&here.room) => &memory.pinned,
+        Some(current) if is_pinned(&current.room) => &memory.pinned,
         _ => &memory.summary,
     }
 }
@@ -193,10 +193,10 @@ impl DueSummary {
     pub(super) fn of(reach: &MemoryReach<'_>) -> Option<Self> {
         let MemoryReading { search, memory, .. } = reach.reading;
         // A branch can't see all the lines that the summary covers, so it never renews it.
-        let here = search
-            .here
+        let current = search
+            .current_talk
             .as_ref()
-            .filter(|here| search.has_chats() && here.room.state.branched_from.is_empty())?;
+            .filter(|current| search.has_chats() && current.room.state.branched_from.is_empty())?;
         let of = search.acquaintance()?;
 
         let indexes = reach.indexes();
@@ -210,7 +210,7 @@ impl DueSummary {
         let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
             let line = &found.indexed.line;
             let from = match reach.source_of(found) {
-                MemorySource::Own => here.room.name_of(here.speaker),
+                MemorySource::Own => current.room.name_of(current.speaker),
                 MemorySource::Heard(name) if line.role == SpeakerRole::User => name,
                 MemorySource::Heard(_) | MemorySource::Notebook => return None,
             };
@@ -222,7 +222,7 @@ impl DueSummary {
         let talks = lacking
             .iter()
             .map(|(found, _)| (found.source, found.talk.id));
-        let others: HashSet<_> = talks.filter(|(_, talk)| *talk != here.room.id).collect();
+        let others: HashSet<_> = talks.filter(|(_, talk)| *talk != current.room.id).collect();
         // Lines that are never recalled count too, since they still add to the length of the talk.
         let elsewhere = others
             .into_iter()

@@ -21,7 +21,7 @@ pub(super) fn written_index(
     let mut index = LineIndex::default();
     let Some(person) = search
         .person
-        .filter(|_| search.is_lasting && search.has_notes)
+        .filter(|_| search.remembers_other_talks && search.has_notes)
     else {
         return index;
     };

@@ -42,7 +42,7 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
     let rules = producer.generator().rules();
     let seed = config.settings.seed.unwrap_or(SEED_DEFAULT);
     let count = usize::try_from(args.companions)?;
-    let companions_of = |id| newcomers::drawn(&world, rules, count, Dice::new(seed, id));
+    let companions_of = |id| newcomers::draw_companions(&world, rules, count, Dice::new(seed, id));
 
     let store = open_store(config).await?;
     if let Some(username) = &args.account {

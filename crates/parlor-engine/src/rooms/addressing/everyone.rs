@@ -66,7 +66,7 @@ impl ToEveryone {
             clause[..said[start].start].ends_with('@')
                 || (end == said.len() && only_greets(&said[..start], &is_name))
         };
-        let mut calls = places(said, &EVERYONE).chain(places(said, &CALLS));
+        let mut calls = find_phrases(said, &EVERYONE).chain(find_phrases(said, &CALLS));
         if calls.any(is_call) || is_dense_call(clause) {
             return Some(Self::Called);
         }
@@ -76,12 +76,14 @@ impl ToEveryone {
                 || next.is_some_and(|word| is_among(IMPERATIVES, word))
                 || said.iter().any(|word| is_among(REQUESTS, word))
         };
-        places(said, &EVERYONE).any(is_asked).then_some(Self::Asked)
+        find_phrases(said, &EVERYONE)
+            .any(is_asked)
+            .then_some(Self::Asked)
     }
 }
 
 /// Finds these phrases in `said`. Yields the index of each match's first word, and the index after its last.
-fn places<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
+fn find_phrases<'a>(said: &'a [Word], phrases: &'a [&str]) -> impl Iterator<Item = (usize, usize)> {
     phrases.iter().flat_map(move |phrase| {
         let length = phrase.split(' ').count();
         let windows = said.windows(length).enumerate();

@@ -134,7 +134,7 @@ pub(crate) async fn choose_first(
     }
 
     let dice = Dice::new((app.ids)().as_u64_pair().0, person.account.0);
-    let mut newcomers = newcomers::around(chosen, &world.definition, &world.rules, dice);
+    let mut newcomers = newcomers::first_companions(chosen, &world.definition, &world.rules, dice);
     if let (Some(name), Some((first, others))) = (name, newcomers.split_first_mut()) {
         name.clone_into(&mut first.name);
         let others = others.iter_mut().map(|other| &mut other.name);

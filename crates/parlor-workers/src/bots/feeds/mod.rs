@@ -29,7 +29,7 @@ const CANDIDATES_MAX: u32 = 200;
 /// How many recent posts are counted to find trends; the baseline uses as many again.
 const COUNTED_MAX: u32 = 2_000;
 /// The length of the baseline period, as a multiple of the trend period.
-const USUAL_TIMES: i32 = 7;
+const BASELINE_PERIODS: i32 = 7;
 
 /// The feeds of a world.
 #[derive(Clone)]
@@ -258,7 +258,7 @@ impl FeedService {
         let now = self.runner.clock().now();
         let span = TimeDelta::hours(self.rules.trends_hours.into());
         let since = now - span;
-        let before = now - span * (1 + USUAL_TIMES);
+        let before = now - span * (1 + BASELINE_PERIODS);
         // Include posts made at this very moment.
         let until = now + TimeDelta::seconds(1);
 

@@ -56,7 +56,7 @@ impl<'a> SimulatedPeople<'a> {
             let dice = Dice::new(seed, id.0);
             let chosen = dice.roll("choice").pick(&world.cast).cloned();
             let chosen = chosen.context("the world has a cast")?;
-            let companions = newcomers::around(&chosen, world, rules, dice);
+            let companions = newcomers::first_companions(&chosen, world, rules, dice);
             store
                 .welcome_companions(&world.name, id, &companions, now)
                 .await?;
