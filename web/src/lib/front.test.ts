@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Refusal, type World } from './api/client';
-import { plainly } from './api/plain';
+import { describeError } from './api/plain';
 import { isWatched, menuOf, stageOf } from './front';
 
 const world = (changes: Partial<World>): World => ({ access: 'open', mayOperate: false, stage: 'table', talk: null, ...changes }) as World;
@@ -33,7 +33,7 @@ it('the menu has no entries for features that the server lacks', () => {
 });
 
 it('error messages for visitors mention no setting, route or command', () => {
-  const told = (status: number, detail: string): string => plainly(new Refusal('any', status, detail));
+  const told = (status: number, detail: string): string => describeError(new Refusal('any', status, detail));
   expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('Sign in to see this.');
   expect(told(409, 'nobody is there: parlor run bot')).toBe('That is not possible here.');
   expect(told(422, 'nobody talks with themselves')).toBe('Nobody talks with themselves.');

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { AlertDialog } from 'bits-ui';
-  import { plainly } from '../lib/api/plain';
+  import { describeError } from '../lib/api/plain';
 
   interface Props {
     title: string;
@@ -27,7 +27,7 @@
       await drop(password);
       onclose();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       busy = false;
     }

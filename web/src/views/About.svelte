@@ -5,7 +5,7 @@
   import { isWatched } from '../lib/front';
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import Help from '../parts/Help.svelte';
   import ConnectButton from '../parts/model/ConnectButton.svelte';
   import Pace from '../parts/world/Pace.svelte';
@@ -27,7 +27,7 @@
   const customs = $derived(world.mechanics.flatMap((mechanic) => CUSTOMS[mechanic] ?? []));
   let failure = $state<string | null>(null);
 
-  entitle(() => ['About', world.title]);
+  setPageTitle(() => ['About', world.title]);
 </script>
 
 <div class="page">

@@ -2,12 +2,12 @@
   import { isWatched } from '../lib/front';
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Notice from '../parts/Notice.svelte';
   import ConversationList from '../parts/past/ConversationList.svelte';
 
-  entitle(() => ['Conversations']);
+  setPageTitle(() => ['Conversations']);
 </script>
 
 {#if worlds.all?.some(isWatched)}

@@ -2,7 +2,7 @@
   import Download from '@lucide/svelte/icons/download';
   import { Answer } from '../lib/api/answer.svelte';
   import type { World } from '../lib/api/client';
-  import { askBonds, type Every, graphMlPath } from '../lib/bonds/graph';
+  import { fetchBonds, type Every, graphMlPath } from '../lib/bonds/graph';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import BondsOverTime from '../parts/bonds/BondsOverTime.svelte';
@@ -15,7 +15,7 @@
 
   const at = $derived(world.name);
   const every = $derived(EVERY.find((one) => one === router.query.get('every')) ?? null);
-  const answer = new Answer(() => askBonds(at, every), { keeps: true });
+  const answer = new Answer(() => fetchBonds(at, every), { keeps: true });
   const graph = $derived(answer.value);
   const names = $derived(graph?.characters.map(({ name }) => name).sort((a, b) => a.localeCompare(b)) ?? []);
   const chosen = $derived(names.find((name) => name === router.query.get('of')) ?? null);

@@ -8,7 +8,7 @@
   import { casts } from '../lib/casts.svelte';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import Life from '../parts/character/Life.svelte';
   import TalkButton from '../parts/character/TalkButton.svelte';
   import Face from '../parts/Face.svelte';
@@ -29,7 +29,7 @@
   const own = $derived(picturesOf(at, character ? [character] : []));
 
   offerPictures((name) => (name === character?.name ? (own.get(name) ?? null) : casts.picture(at, name)));
-  entitle(() => [character?.name, world.title]);
+  setPageTitle(() => [character?.name, world.title]);
 </script>
 
 {#if answer.isMissing}

@@ -3,7 +3,7 @@
   import Ear from '@lucide/svelte/icons/ear';
   import { tick, untrack } from 'svelte';
   import { ask, type Conversation, client, type Message } from '../lib/api/client';
-  import { plainly } from '../lib/api/plain';
+  import { describeError } from '../lib/api/plain';
   import { asJsonLines, asMarkdown, download } from '../lib/conversations/export';
   import { heading } from '../lib/heading';
   import { events } from '../lib/live/events.svelte';
@@ -11,7 +11,7 @@
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { LiveConversation } from '../lib/conversations/conversation.svelte';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import ConversationRow from '../parts/conversations/ConversationRow.svelte';
   import Face from '../parts/Face.svelte';
@@ -42,7 +42,7 @@
     talk = entered;
     return () => entered.leave();
   });
-  entitle(() => [conversation ? names(conversation.participants) : 'Conversation', world?.title]);
+  setPageTitle(() => [conversation ? names(conversation.participants) : 'Conversation', world?.title]);
   $effect(() => {
     if (events.gaps > 0) untrack(() => void talk?.load());
   });
@@ -67,7 +67,7 @@
     try {
       await ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } }));
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 
@@ -80,7 +80,7 @@
       if (form === 'md') download(name, 'text/markdown', asMarkdown(conversation, all));
       else download(name, 'application/jsonl', asJsonLines(conversation, all));
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

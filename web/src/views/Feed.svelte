@@ -9,7 +9,7 @@
   import { router } from '../lib/router.svelte';
   import { to } from '../lib/route';
   import { PAGE, FeedPosts, type Which } from '../lib/feed/posts.svelte';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import Face from '../parts/Face.svelte';
   import Notice from '../parts/Notice.svelte';
   import PostCard from '../parts/feed/PostCard.svelte';
@@ -48,7 +48,7 @@
   $effect(() => {
     if (events.gaps > 0) untrack(() => void stream?.look());
   });
-  entitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
+  setPageTitle(() => [name === null ? 'Posts' : `Posts of ${name}`, world.title]);
 
   const posts = $derived(stream?.posts ?? null);
   const profile = $derived(stream?.profile ?? null);

@@ -4,7 +4,7 @@
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import Meanwhile from '../parts/home/Meanwhile.svelte';
   import MoreWorlds from '../parts/home/MoreWorlds.svelte';
   import WorldWindow from '../parts/home/WorldWindow.svelte';
@@ -15,7 +15,7 @@
 
   const [what, ...how] = WELCOME.split(/(?<=\.) /);
 
-  entitle(() => [isHome ? null : 'Worlds']);
+  setPageTitle(() => [isHome ? null : 'Worlds']);
 </script>
 
 <div class="page">

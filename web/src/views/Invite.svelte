@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import { Answer } from '../lib/api/answer.svelte';
   import { isPassing, Refusal } from '../lib/api/client';
-  import { plainly } from '../lib/api/plain';
+  import { describeError } from '../lib/api/plain';
   import { names } from '../lib/format';
   import { me } from '../lib/me.svelte';
   import { rooms } from '../lib/talks/rooms';
@@ -67,8 +67,8 @@
       onaction={toTalks}
     />
   {:else if isPassing(failure)}
-    <Notice level={1} urgent title="You have no seat yet" text={plainly(failure)} action="Try again" onaction={takeSeat} />
+    <Notice level={1} urgent title="You have no seat yet" text={describeError(failure)} action="Try again" onaction={takeSeat} />
   {:else}
-    <Notice level={1} urgent title="There is no seat for you" text={plainly(failure)} action="Your talks" onaction={toTalks} />
+    <Notice level={1} urgent title="There is no seat for you" text={describeError(failure)} action="Your talks" onaction={toTalks} />
   {/if}
 </WhoIsHere>

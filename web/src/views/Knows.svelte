@@ -3,7 +3,7 @@
   import { Answer } from '../lib/api/answer.svelte';
   import type { World } from '../lib/api/client';
   import { plural } from '../lib/format';
-  import { askWhoKnows } from '../lib/knows/trees';
+  import { fetchWhoKnows } from '../lib/knows/trees';
   import { searchWordsOf } from '../lib/knows/words';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
@@ -19,7 +19,7 @@
   /** An administrator's results are cleared when they sign out. Undefined until the user is known. */
   const asker = $derived(me.ready || me.error !== null ? (me.account?.id ?? null) : undefined);
   let typed = $derived(q);
-  const answer = new Answer(() => (asker !== undefined && hasWords ? askWhoKnows(at, q) : null));
+  const answer = new Answer(() => (asker !== undefined && hasWords ? fetchWhoKnows(at, q) : null));
   const { value: knowledge, failure } = $derived(answer);
 
   const outcome = $derived.by(() => {

@@ -4,12 +4,12 @@
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { router } from '../lib/router.svelte';
-  import { askLines, type FoundLines } from '../lib/talks/found';
+  import { fetchLines, type FoundLines } from '../lib/talks/found';
   import { gallery } from '../lib/talks/gallery.svelte';
   import { talkList } from '../lib/talks/list.svelte';
   import { peopleFor, peopleOf } from '../lib/talks/people';
   import { matches } from '../lib/talks/search';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import FoundLineList from '../parts/talks/FoundLineList.svelte';
   import PersonCards from '../parts/talks/PersonCards.svelte';
@@ -35,7 +35,7 @@
     return isAny || lines.failure ? '' : 'Nothing has all of these words. Try fewer, or others.';
   });
 
-  entitle(() => [q, 'Search']);
+  setPageTitle(() => [q, 'Search']);
 
   $effect(() => {
     if (untrack(() => q) === '') box?.querySelector('input')?.focus();
@@ -53,7 +53,7 @@
     lines = null;
     if (q === '' || !isKnown) return;
     let isCurrent = true;
-    void untrack(() => askLines(q, worlds.all ?? [])).then((found) => isCurrent && (lines = found));
+    void untrack(() => fetchLines(q, worlds.all ?? [])).then((found) => isCurrent && (lines = found));
     return () => (isCurrent = false);
   });
 </script>

@@ -6,7 +6,7 @@
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
-  import { entitle } from '../lib/title.svelte';
+  import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
   import Help from '../parts/Help.svelte';
@@ -34,7 +34,7 @@
       : 'With an account your talks are kept, and characters call you by your name.',
   );
 
-  entitle(() => ['You']);
+  setPageTitle(() => ['You']);
   bundled.watch();
 
   function signOut(): void {

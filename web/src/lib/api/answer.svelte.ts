@@ -2,7 +2,7 @@
 
 import { untrack } from 'svelte';
 import { isPassing, Refusal } from './client';
-import { plainly } from './plain';
+import { describeError } from './plain';
 
 const RETRY_MS = 3_000;
 
@@ -49,7 +49,7 @@ export class Answer<T> {
 
   #settle(value: T | null, error: unknown): void {
     this.value = value;
-    this.failure = error === null ? null : plainly(error);
+    this.failure = error === null ? null : describeError(error);
     this.isMissing = error instanceof Refusal && error.status === 404;
   }
 }

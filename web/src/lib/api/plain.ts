@@ -13,7 +13,7 @@ function byStatus(status: number): string {
   return status >= 500 ? 'The server has a problem. Try again in a moment.' : 'That is not possible here.';
 }
 
-export function plainly(error: unknown): string {
+export function describeError(error: unknown): string {
   if (!(error instanceof Refusal)) return 'Something went wrong.';
   const { status, message } = error;
   if (status >= 500 || FOR_OPERATORS.test(message)) return byStatus(status);

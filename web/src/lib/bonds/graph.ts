@@ -25,7 +25,7 @@ const EVEN_WITHIN = 0.07;
  */
 const USUAL_WARMTH_MAX = 0.2;
 
-export async function askBonds(world: string, every: Every | null): Promise<BondGraph> {
+export async function fetchBonds(world: string, every: Every | null): Promise<BondGraph> {
   const params = { path: { world }, query: every === null ? {} : { every } };
   // The route returns text only when GraphML is requested.
   return (await ask(client.GET('/api/worlds/{world}/bonds', { params }))) as BondGraph;

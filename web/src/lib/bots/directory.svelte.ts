@@ -2,7 +2,7 @@
 // hundred thousand bots cost no more than fifty.
 
 import type { Conversation } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { questions, type Stats } from '../api/questions';
 import { meet, type Guest } from './crowd';
 
@@ -70,7 +70,7 @@ export class Directory {
         this.error = null;
       } catch (error) {
         if (request !== this.#latestRequest) return;
-        this.error = plainly(error);
+        this.error = describeError(error);
       }
     }
     this.#timer = setTimeout(() => void this.#round(), EVERY_MS);

@@ -1,7 +1,7 @@
 // What somebody's companions said, how they feel, and who ran away. Fetched on demand, with no open connection.
 
 import { ask, client, Refusal } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import type { components } from '../api/schema';
 import { detached, me, perVisitor } from '../me.svelte';
 import { unread } from '../unread.svelte';
@@ -28,21 +28,21 @@ const NOTICES = 4;
  * day's limit is reached.
  */
 const FIRST_CONVERSATION_MS_MAX = 15_000;
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /** Cached for the life of the page, so that returning to the view is instant. */
-const kept = perVisitor(() => new Map<string, Companions>());
+const companionsByWorld = perVisitor(() => new Map<string, Companions>());
 
-/** The current user's companions. */
+/** Returns the current user's companions in a world. */
 export function companionsOf(world: string): Companions {
-  const all = kept();
+  const all = companionsByWorld();
   const companions = all.get(world) ?? detached(() => new Companions(world));
   all.set(world, companions);
   return companions;
 }
 
-/** The kinds among which a first companion is chosen. */
-export async function askCandidates(world: string): Promise<readonly Candidate[]> {
+/** Fetches the characters from which a person can choose their first companion. */
+export async function fetchCandidates(world: string): Promise<readonly Candidate[]> {
   return (await ask(client.GET('/api/chatroom/companions', { params: { query: { world } } }))).items;
 }
 
@@ -157,7 +157,7 @@ export class Companions {
     const end = Date.now() + FIRST_CONVERSATION_MS_MAX;
     const before = this.conversations[0]?.id;
     while (Date.now() < end && this.conversations[0]?.id === before) {
-      await new Promise((done) => setTimeout(done, LOOK_EVERY_MS));
+      await new Promise((done) => setTimeout(done, POLL_INTERVAL_MS));
       await this.load();
     }
     this.settling = false;
@@ -189,6 +189,6 @@ export class Companions {
   }
 
   #failed(error: unknown): void {
-    if (!me.isSignedOutBy(error)) this.error = plainly(error);
+    if (!me.isSignedOutBy(error)) this.error = describeError(error);
   }
 }

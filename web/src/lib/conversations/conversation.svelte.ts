@@ -1,7 +1,7 @@
 // One conversation as the page knows it, live while it goes on.
 
 import { ask, client, type Conversation, type Message } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { questions } from '../api/questions';
 import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
@@ -50,7 +50,7 @@ export class LiveConversation {
       this.ready = true;
       await this.#loadSides(conversation.world);
     } catch (error) {
-      if (!this.#gone) this.error = plainly(error);
+      if (!this.#gone) this.error = describeError(error);
     }
   }
 

@@ -3,7 +3,7 @@
 
 import { announcer } from '../announce.svelte';
 import type { List } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { questions, type Post, type Profile, type Trend } from '../api/questions';
 import { plural } from '../format';
 import { events } from '../live/events.svelte';
@@ -82,7 +82,7 @@ export class FeedPosts {
       this.posts = [...before, ...list.items.filter(({ id }) => !known.has(id))];
       this.next = this.posts.length < POSTS_MAX ? list.nextCursor : null;
     } catch (error) {
-      this.error = plainly(error);
+      this.error = describeError(error);
     }
   }
 
@@ -95,7 +95,7 @@ export class FeedPosts {
         await this.#round();
         this.error = null;
       } catch (error) {
-        this.error = plainly(error);
+        this.error = describeError(error);
       }
     }
     if (this.#gone || this.#soon) return;

@@ -5,7 +5,7 @@ import type { Message, World } from '../api/client';
 import { casts } from '../casts.svelte';
 import { isWatched, stageOf } from '../front';
 import { readingMs } from '../reading/reader.svelte';
-import { askLatest, askLines, askScenes, look } from '../world/questions';
+import { fetchLatest, fetchLines, fetchScenes, look } from '../world/questions';
 
 export interface Glimpsed {
   id: string;
@@ -76,19 +76,19 @@ export class Glimpse {
     const fresh = said.filter(({ id, when }) => when === 'now' && !this.#seen.has(id));
     if (fresh.length > 0) return fresh;
     const { replay } = await look(this.world.name);
-    const earlier = replay ? (await askLines(replay)).map((line) => ofMessage(line, 'replay')) : this.line ? [] : said.slice(-1);
+    const earlier = replay ? (await fetchLines(replay)).map((line) => ofMessage(line, 'replay')) : this.line ? [] : said.slice(-1);
     return earlier.filter(({ id }) => !this.#seen.has(id));
   }
 
   /** The latest lines of one conversation. */
   async #lines(): Promise<Glimpsed[]> {
-    const lines = await askLatest(this.world.name, LATEST);
+    const lines = await fetchLatest(this.world.name, LATEST);
     const last = lines.at(-1);
     return lines.filter(({ conversationId }) => conversationId === last?.conversationId).map((line) => ofMessage(line, whenOf(line.createdAt)));
   }
 
   async #scenes(): Promise<Glimpsed[]> {
-    const moves = await askScenes(this.world.name, 1);
+    const moves = await fetchScenes(this.world.name, 1);
     return moves.map(({ id, from, to, scene, characters, at }) => ({ id, by: from ?? to, text: scene, who: characters, when: whenOf(at) }));
   }
 

@@ -14,7 +14,7 @@ export interface Branch {
   branches: Branch[];
 }
 
-export const askWhoKnows = (world: string, q: string): Promise<Knowledge> =>
+export const fetchWhoKnows = (world: string, q: string): Promise<Knowledge> =>
   ask(client.GET('/api/worlds/{world}/knows', { params: { path: { world }, query: { q } } }));
 
 /** A tree for each line that passes on none of the others, oldest first. */

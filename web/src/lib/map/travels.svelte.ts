@@ -1,11 +1,11 @@
 // Who is where in a world, who is on the way, and what happened there; live.
 
 import { isPassing } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { events } from '../live/events.svelte';
 import type { Happening, Move } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
-import { askScenes, look } from '../world/questions';
+import { fetchScenes, look } from '../world/questions';
 import { askPlaces, type Place } from './places';
 
 /** A group travelling between two places (slugs). */
@@ -97,7 +97,7 @@ export class Travels {
       this.#show();
     } catch (error) {
       if (this.#gone) return;
-      if (!this.ready || !isPassing(error)) this.error = plainly(error);
+      if (!this.ready || !isPassing(error)) this.error = describeError(error);
     }
   }
 
@@ -115,7 +115,7 @@ export class Travels {
    * Shows what happened last, and wakes a world in which nobody has set out. If either fails, the map is just quieter.
    */
   async #arrive(): Promise<void> {
-    const [scenes] = await Promise.all([askScenes(this.world, SCENES_AT_FIRST).catch(() => []), look(this.world).catch(() => null)]);
+    const [scenes] = await Promise.all([fetchScenes(this.world, SCENES_AT_FIRST).catch(() => []), look(this.world).catch(() => null)]);
     if (this.#gone) return;
     if (this.reader.passages.length === 0) for (const move of scenes.reverse()) this.reader.show(move.id, [toldOf(move)]);
     if (this.at.size === 0) await this.load();

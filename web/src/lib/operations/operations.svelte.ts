@@ -60,25 +60,25 @@ export class OperationsState {
   narrow(world: string, name: string): void {
     if (world === this.#filter.world && name === this.#filter.name) return;
     this.#filter = { world, name };
-    void this.#askInboxes();
+    void this.#fetchInboxes();
   }
 
   async setRole(id: string, action: 'stop' | 'start'): Promise<void> {
     await questions.setRole(id, action);
-    await this.#askRoles();
+    await this.#fetchRoles();
   }
 
   async #round(): Promise<void> {
     clearTimeout(this.#timer);
     if (!document.hidden) {
       if (worlds.all === null) void worlds.load();
-      await Promise.all([this.#askInboxes(), this.#askRoles(), this.#askStats()]);
+      await Promise.all([this.#fetchInboxes(), this.#fetchRoles(), this.#fetchStats()]);
       this.at = Date.now();
     }
     if (this.#open) this.#timer = setTimeout(() => void this.#round(), EVERY_MS);
   }
 
-  async #askInboxes(): Promise<void> {
+  async #fetchInboxes(): Promise<void> {
     const filter = this.#filter;
     try {
       const { items, nextCursor } = await questions.inboxes({ ...filter, limit: INBOXES_MAX });
@@ -93,7 +93,7 @@ export class OperationsState {
     }
   }
 
-  async #askRoles(): Promise<void> {
+  async #fetchRoles(): Promise<void> {
     try {
       this.roles = (await questions.roles()).items;
       this.errors = { ...this.errors, roles: null };
@@ -102,7 +102,7 @@ export class OperationsState {
     }
   }
 
-  async #askStats(): Promise<void> {
+  async #fetchStats(): Promise<void> {
     this.stats = await questions.stats().catch(() => this.stats);
   }
 

@@ -3,7 +3,7 @@
 import { ask, client, type World } from '../api/client';
 import { noteAlike } from '../companions/marks.svelte';
 import { hasChat, hasCompanions } from '../front';
-import { askGallery } from './gallery.svelte';
+import { fetchGallery } from './gallery.svelte';
 import type { Likeness } from './rooms';
 
 export interface Candidate extends Likeness {
@@ -11,14 +11,14 @@ export interface Candidate extends Likeness {
   key: string;
 }
 
-export async function askCandidates(world: World): Promise<Candidate[]> {
+export async function fetchCandidates(world: World): Promise<Candidate[]> {
   if (hasCompanions(world)) {
     const { companions } = await ask(client.GET('/api/chatroom/moods', { params: { query: { world: world.name } } }));
     noteAlike(companions);
     return companions.map(({ creatureId, character, name }) => ({ key: creatureId, name, role: 'ai', character, companion: creatureId }));
   }
   if (hasChat(world)) {
-    const all = await askGallery();
+    const all = await fetchGallery();
     return all.filter((one) => one.world === world.name).map(({ id, slug, name }) => ({ key: id, name, role: 'ai', character: slug }));
   }
   const { items } = await ask(client.GET('/api/worlds/{world}/characters', { params: { path: { world: world.name } } }));

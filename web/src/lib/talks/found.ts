@@ -1,7 +1,7 @@
 // Searches for lines by their words, in a person's own talks and in the worlds they may read.
 
 import { ask, client, isPassing, type World } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { questions } from '../api/questions';
 import { mayEnter } from '../front';
 import { me } from '../me.svelte';
@@ -32,7 +32,7 @@ export interface FoundLines {
 const OWN_MAX = 50;
 const PUBLIC_MAX = 20;
 
-async function askOwn(q: string): Promise<{ own: FoundLine[]; isComplete: boolean }> {
+async function fetchOwn(q: string): Promise<{ own: FoundLine[]; isComplete: boolean }> {
   if (me.account === null) return { own: [], isComplete: true };
   const { lines, complete } = await ask(client.GET('/me/search', { params: { query: { q, limit: OWN_MAX } } }));
   const own = lines.map(({ talkId, characterId, title, lineId, speaker, role, kind, content, at }) => ({
@@ -46,7 +46,7 @@ async function askOwn(q: string): Promise<{ own: FoundLine[]; isComplete: boolea
   return { own, isComplete: complete };
 }
 
-async function askPublic(q: string, worlds: readonly World[]): Promise<FoundLine[]> {
+async function fetchPublic(q: string, worlds: readonly World[]): Promise<FoundLine[]> {
   if (!worlds.some(mayEnter)) return [];
   const { items } = await questions.search({ q, limit: PUBLIC_MAX });
   return items.map(({ message, conversation }) => ({
@@ -63,12 +63,12 @@ async function askPublic(q: string, worlds: readonly World[]): Promise<FoundLine
  * A query that the server rejects simply finds nothing. Only transient errors are reported as a
  * failure.
  */
-export async function askLines(q: string, worlds: readonly World[]): Promise<FoundLines> {
+export async function fetchLines(q: string, worlds: readonly World[]): Promise<FoundLines> {
   let failure: string | null = null;
   const failed = (error: unknown): null => {
-    if (isPassing(error)) failure = plainly(error);
+    if (isPassing(error)) failure = describeError(error);
     return null;
   };
-  const [own, open] = await Promise.all([askOwn(q).catch(failed), askPublic(q, worlds).catch(failed)]);
+  const [own, open] = await Promise.all([fetchOwn(q).catch(failed), fetchPublic(q, worlds).catch(failed)]);
   return { own: [], isComplete: true, ...own, public: open ?? [], failure };
 }

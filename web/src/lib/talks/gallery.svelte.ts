@@ -1,7 +1,7 @@
 // The characters that are available for a talk for two, including the user's own.
 
 import { ask, client, Refusal } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import type { components } from '../api/schema';
 import { casts } from '../casts.svelte';
 import { me, perVisitor } from '../me.svelte';
@@ -46,10 +46,10 @@ class Gallery {
 
   async load(): Promise<void> {
     try {
-      this.all = await askGallery();
+      this.all = await fetchGallery();
       this.error = null;
     } catch (error) {
-      if (!me.isSignedOutBy(error)) this.error = plainly(error);
+      if (!me.isSignedOutBy(error)) this.error = describeError(error);
     }
   }
 
@@ -120,7 +120,7 @@ class Gallery {
 /** The gallery as the current user sees it. */
 export const gallery = perVisitor(() => new Gallery());
 
-export async function askGallery(): Promise<GalleryCharacter[]> {
+export async function fetchGallery(): Promise<GalleryCharacter[]> {
   let all: GalleryCharacter[] = [];
   let cursor: string | null = null;
   do {

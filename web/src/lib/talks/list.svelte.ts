@@ -1,6 +1,6 @@
 // All talks of a person, for two and at tables, the latest first.
 
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { names } from '../format';
 import { hasTalks } from '../front';
 import { me, perVisitor } from '../me.svelte';
@@ -122,7 +122,7 @@ class TalkList {
       await load();
       this.error = null;
     } catch (error) {
-      if (!me.isSignedOutBy(error)) this.error = plainly(error);
+      if (!me.isSignedOutBy(error)) this.error = describeError(error);
     }
   }
 }

@@ -21,16 +21,16 @@ export interface News {
 const NEWS_MAX = 4;
 
 /** Newest first. Anything that can't be fetched is skipped; it isn't lost. */
-export async function askNews(worlds: readonly World[]): Promise<News[]> {
+export async function fetchNews(worlds: readonly World[]): Promise<News[]> {
   // If the nest is the only world, it is the home page and shows its own news.
   const nests = worlds.length > 1 ? worlds.filter(hasCompanions) : [];
-  const asked = [...(worlds.some(hasTalks) ? [askCheckIns()] : []), ...nests.map(askCompanions)];
+  const asked = [...(worlds.some(hasTalks) ? [fetchCheckIns()] : []), ...nests.map(fetchCompanions)];
   const news = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
   return news.sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, NEWS_MAX);
 }
 
 /** Characters who wrote first, and have no answer yet. */
-async function askCheckIns(): Promise<News[]> {
+async function fetchCheckIns(): Promise<News[]> {
   const { items } = await ask(client.GET('/me/check-ins'));
   const written = items.slice(0, NEWS_MAX).map(async ({ character_id }): Promise<News[]> => {
     const [session] = (await sessions.page(null, character_id)).items;
@@ -44,7 +44,7 @@ async function askCheckIns(): Promise<News[]> {
   return (await Promise.all(written)).flat();
 }
 
-async function askCompanions({ name: world }: World): Promise<News[]> {
+async function fetchCompanions({ name: world }: World): Promise<News[]> {
   const [talks, runaways] = await Promise.all([
     ask(client.GET('/api/chatroom/conversations', { params: { query: { world, limit: NEWS_MAX } } })),
     ask(client.GET('/api/chatroom/runaways', { params: { query: { world } } })),

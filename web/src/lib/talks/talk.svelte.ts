@@ -2,7 +2,7 @@
 // a chat for two and a room is in `chat.svelte.ts` and `room.svelte.ts`.
 
 import { isPassing, Refusal } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { uuid } from '../uuid';
 import { Connection } from './connection';
 import type { Details, DetailChanges } from './details';
@@ -374,7 +374,7 @@ export abstract class Talk {
   }
 
   #refused({ code, message, retry_after }: Extract<Frame, { type: 'error' }>): void {
-    this.failure = REFUSALS[code] ?? plainly(new Refusal(code, 400, message));
+    this.failure = REFUSALS[code] ?? describeError(new Refusal(code, 400, message));
     const [line, ...others] = this.unsent;
     if (!line || COMMAND_ERRORS.includes(code)) return;
     if (typeof retry_after === 'number') {

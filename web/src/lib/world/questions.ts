@@ -10,24 +10,24 @@ const LINES_MAX = 200;
 export const isTalk = (kind: Conversation['kind']): boolean => kind !== 'feed';
 
 /** The latest lines of conversations, oldest first. */
-export async function askLatest(world: string, limit: number): Promise<Message[]> {
+export async function fetchLatest(world: string, limit: number): Promise<Message[]> {
   const { items } = await ask(client.GET('/api/worlds/{world}/messages', { params: { path: { world }, query: { limit } } }));
   return items.filter(({ conversationKind }) => isTalk(conversationKind)).reverse();
 }
 
-export async function askConversations(world: string, status: Conversation['status'], limit: number): Promise<Conversation[]> {
+export async function fetchConversations(world: string, status: Conversation['status'], limit: number): Promise<Conversation[]> {
   const { items } = await ask(client.GET('/api/worlds/{world}/conversations', { params: { path: { world }, query: { status, limit } } }));
   return items.filter(({ kind }) => isTalk(kind));
 }
 
-export const askConversation = (id: string): Promise<Conversation> =>
+export const fetchConversation = (id: string): Promise<Conversation> =>
   ask(client.GET('/api/conversations/{id}', { params: { path: { id } } }));
 
-export const askLines = async (id: string): Promise<Message[]> =>
+export const fetchLines = async (id: string): Promise<Message[]> =>
   (await ask(client.GET('/api/conversations/{id}/messages', { params: { path: { id }, query: { limit: LINES_MAX } } }))).items;
 
 /** The latest moves at which something happened, newest first. */
-export const askScenes = async (world: string, limit: number): Promise<Move[]> =>
+export const fetchScenes = async (world: string, limit: number): Promise<Move[]> =>
   (await ask(client.GET('/api/worlds/{world}/moves', { params: { path: { world }, query: { limit } } }))).items;
 
 /**

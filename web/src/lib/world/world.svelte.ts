@@ -2,13 +2,13 @@
 
 import { announcer } from '../announce.svelte';
 import { ask, type Conversation, client, isPassing, type Message } from '../api/client';
-import { plainly } from '../api/plain';
+import { describeError } from '../api/plain';
 import { casts } from '../casts.svelte';
 import { names } from '../format';
 import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
 import { Reader } from '../reading/reader.svelte';
-import { askConversation, askConversations, askLatest, askLines, isTalk, look } from './questions';
+import { fetchConversation, fetchConversations, fetchLatest, fetchLines, isTalk, look } from './questions';
 
 /**
  * The most conversations that are listed as active, and the most that are cached for their
@@ -73,7 +73,7 @@ export class LiveWorld {
 
   /** Reads this conversation now, from its beginning. */
   async listenTo(id: string): Promise<void> {
-    const lines = await askLines(id).catch(() => []);
+    const lines = await fetchLines(id).catch(() => []);
     if (!this.#isGone) this.reader.turnTo(id, lines);
   }
 
@@ -88,7 +88,7 @@ export class LiveWorld {
   async load(): Promise<void> {
     const wereOpen = [...this.#known.values()].filter(({ status }) => status === 'ACTIVE');
     try {
-      const [latest, open] = await Promise.all([askLatest(this.name, LATEST), askConversations(this.name, 'ACTIVE', ACTIVE_MAX)]);
+      const [latest, open] = await Promise.all([fetchLatest(this.name, LATEST), fetchConversations(this.name, 'ACTIVE', ACTIVE_MAX)]);
       if (this.#isGone) return;
       const still = new Set(open.map(({ id }) => id));
       // Close those whose end we missed. Events received in the meantime are newer than the response.
@@ -101,7 +101,7 @@ export class LiveWorld {
       this.ready = true;
       void this.#feel();
     } catch (error) {
-      this.error = plainly(error);
+      this.error = describeError(error);
       if (isPassing(error)) this.#later('load', RETRY_MS, () => this.load());
     }
   }
@@ -139,7 +139,7 @@ export class LiveWorld {
     try {
       const { replay = null } = await look(this.name);
       if (replay === null || !this.#read.has(replay)) return replay;
-      const earlier = await askConversations(this.name, 'CLOSED', ACTIVE_MAX);
+      const earlier = await fetchConversations(this.name, 'CLOSED', ACTIVE_MAX);
       return earlier.find(({ id, kind, exchanges }) => !this.#read.has(id) && kind !== 'side' && exchanges > 1)?.id ?? null;
     } catch {
       return null;
@@ -147,7 +147,7 @@ export class LiveWorld {
   }
 
   async #play(id: string): Promise<void> {
-    const lines = await askLines(id).catch(() => []);
+    const lines = await fetchLines(id).catch(() => []);
     if (this.#isGone || lines.length === 0 || !this.reader.isIdle) return;
     this.#note(id);
     this.reader.replay(id, lines);
@@ -157,7 +157,7 @@ export class LiveWorld {
   #note(id: string): void {
     this.#read.add(id);
     if (this.#known.has(id)) return;
-    askConversation(id).then(
+    fetchConversation(id).then(
       (conversation) => {
         if (!this.#known.has(id)) this.#known.set(id, conversation);
         this.#learnt += 1;

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Answer } from '../../lib/api/answer.svelte';
   import type { Character, World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { accuse, gather, readCase, startOver } from '../../lib/case/case';
   import { casts } from '../../lib/casts.svelte';
   import { plural } from '../../lib/format';
@@ -39,7 +39,7 @@
     try {
       router.go(await gather(world, cast.map(({ slug }) => slug)));
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { Companions } from '../../lib/companions/companions.svelte';
   import Starters from './Starters.svelte';
 
@@ -17,7 +17,7 @@
     try {
       if (chosen !== null) await owned.choose(chosen, name.trim());
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -2,7 +2,7 @@
   import Flower2 from '@lucide/svelte/icons/flower-2';
   import Star from '@lucide/svelte/icons/star';
   import Zap from '@lucide/svelte/icons/zap';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { Creature, Companions } from '../../lib/companions/companions.svelte';
   import { LEVEL, week, weekInWords } from '../../lib/companions/week';
   import { clock } from '../../lib/clock.svelte';
@@ -52,7 +52,7 @@
     try {
       await how(creature);
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       busy = null;
     }

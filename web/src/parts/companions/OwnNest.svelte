@@ -1,7 +1,7 @@
 <script lang="ts">
   import Coins from '@lucide/svelte/icons/coins';
   import { tick, untrack } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { clock } from '../../lib/clock.svelte';
   import type { Companions, CompanionConversation } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
@@ -98,7 +98,7 @@
 
   function readAll(): void {
     failure = null;
-    owned.readAll().catch((error: unknown) => (failure = plainly(error)));
+    owned.readAll().catch((error: unknown) => (failure = describeError(error)));
   }
 </script>
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import Coins from '@lucide/svelte/icons/coins';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { Companions, Runaway } from '../../lib/companions/companions.svelte';
   import { clock } from '../../lib/clock.svelte';
   import { ago, count, fullTime, plural } from '../../lib/format';
@@ -25,7 +25,7 @@
     try {
       await owned.recover(runaway);
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       busy = null;
     }

@@ -1,8 +1,8 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
-  import { askCandidates, type Candidate } from '../../lib/companions/companions.svelte';
+  import { describeError } from '../../lib/api/plain';
+  import { fetchCandidates, type Candidate } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
   import { sampleOf } from '../../lib/companions/sample';
   import { theme } from '../../lib/theme.svelte';
@@ -29,7 +29,7 @@
 
   $effect(() => {
     if (kinds !== null) return;
-    const load = (): void => void askCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = plainly(error)));
+    const load = (): void => void fetchCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = describeError(error)));
     load();
     const timer = setInterval(load, RETRY_MS);
     return () => clearInterval(timer);

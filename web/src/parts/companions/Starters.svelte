@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
-  import { askCandidates, type Candidate } from '../../lib/companions/companions.svelte';
+  import { describeError } from '../../lib/api/plain';
+  import { fetchCandidates, type Candidate } from '../../lib/companions/companions.svelte';
   import Avatar from './Avatar.svelte';
 
   interface Props {
@@ -24,10 +24,10 @@
 
   async function load(of: string): Promise<void> {
     try {
-      kinds = await askCandidates(of);
+      kinds = await fetchCandidates(of);
       failure = null;
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

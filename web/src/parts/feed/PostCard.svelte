@@ -1,6 +1,6 @@
 <script lang="ts">
   import Repeat2 from '@lucide/svelte/icons/repeat-2';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { questions, type Post } from '../../lib/api/questions';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, plural } from '../../lib/format';
@@ -42,7 +42,7 @@
       replies = items.toReversed();
       failure = null;
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { fullTime, plural, timeOfDay } from '../../lib/format';
   import { askJourney, type Journey } from '../../lib/map/places';
   import Face from '../Face.svelte';
@@ -23,7 +23,7 @@
       journey = await askJourney(world, name);
       failure = null;
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { events } from '../../lib/live/events.svelte';
   import { beginRun } from '../../lib/map/places';
   import { Travels } from '../../lib/map/travels.svelte';
@@ -46,7 +46,7 @@
 
   function begin(): void {
     failure = null;
-    beginRun(world.name).then(() => travels.load(), (error) => (failure = plainly(error)));
+    beginRun(world.name).then(() => travels.load(), (error) => (failure = describeError(error)));
   }
 </script>
 

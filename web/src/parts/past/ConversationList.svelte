@@ -1,7 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { isPassing, type Conversation } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { questions, type Found } from '../../lib/api/questions';
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, names, plural } from '../../lib/format';
@@ -86,7 +86,7 @@
       }
     } catch (error) {
       if (request !== latestRequest) return;
-      failure = plainly(error);
+      failure = describeError(error);
       if (isPassing(error)) retry = setTimeout(() => void load(cursor), RETRY_MS);
     } finally {
       if (request === latestRequest) busy = false;

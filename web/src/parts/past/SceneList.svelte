@@ -1,7 +1,7 @@
 <script lang="ts">
   import { Answer } from '../../lib/api/answer.svelte';
   import { to } from '../../lib/route';
-  import { askScenes } from '../../lib/world/questions';
+  import { fetchScenes } from '../../lib/world/questions';
   import Scene from '../map/Scene.svelte';
   import Notice from '../Notice.svelte';
 
@@ -10,7 +10,7 @@
   const FIRST = 40;
   const SCENES_MAX = 200;
   let limit = $state(FIRST);
-  const scenes = new Answer(() => askScenes(world, limit), { keeps: true });
+  const scenes = new Answer(() => fetchScenes(world, limit), { keeps: true });
 </script>
 
 {#if scenes.failure}

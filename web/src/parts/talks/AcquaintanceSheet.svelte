@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { me } from '../../lib/me.svelte';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import { gallery } from '../../lib/talks/gallery.svelte';
@@ -31,7 +31,7 @@
       await act();
       outcome = { text: done, failed: false };
     } catch (error) {
-      outcome = { text: plainly(error), failed: true };
+      outcome = { text: describeError(error), failed: true };
     }
   }
 

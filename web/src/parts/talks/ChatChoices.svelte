@@ -1,6 +1,6 @@
 <script lang="ts">
   import UserPlus from '@lucide/svelte/icons/user-plus';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import type { ChatTalk } from '../../lib/talks/chat.svelte';
@@ -29,7 +29,7 @@
     try {
       await act();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       isBusy = false;
     }

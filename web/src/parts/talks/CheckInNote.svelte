@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { Acquaintance } from '../../lib/talks/acquaintance.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
@@ -9,7 +9,7 @@
   $effect(() => void acquaintance.loadCheckIn().catch(() => undefined));
 
   function end(): void {
-    acquaintance.endCheckIns().catch((error: unknown) => (talk.failure = plainly(error)));
+    acquaintance.endCheckIns().catch((error: unknown) => (talk.failure = describeError(error)));
   }
 </script>
 

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { AnyTalk } from '../../lib/talks/company';
 
   let { talk, ondone }: { talk: AnyTalk; ondone?: () => void } = $props();
@@ -14,7 +14,7 @@
       talk.open();
       ondone?.();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -5,7 +5,7 @@
   import { me } from '../../lib/me.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
   import { plainOf } from '../../lib/markdown/plain';
-  import { askNews, type News } from '../../lib/talks/meanwhile';
+  import { fetchNews, type News } from '../../lib/talks/meanwhile';
   import { worlds } from '../../lib/worlds.svelte';
   import TalkFace from './TalkFace.svelte';
 
@@ -22,7 +22,7 @@
     if (!isKnown) return;
     untrack(() => {
       void talkList().load();
-      if (!me.isGuest) void askNews(worlds.all ?? []).then((found) => (heard = { visitor, news: found }));
+      if (!me.isGuest) void fetchNews(worlds.all ?? []).then((found) => (heard = { visitor, news: found }));
     });
   });
 </script>

@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { type AnyTalk, type Company, greetingsOf } from '../../lib/talks/company';
   import Line from './Line.svelte';
   import TalkFace from './TalkFace.svelte';
@@ -28,7 +28,7 @@
     try {
       await open.change({ greeting: numbers[at] ?? 0 });
     } catch (error) {
-      open.failure = plainly(error);
+      open.failure = describeError(error);
     } finally {
       isBusy = false;
     }

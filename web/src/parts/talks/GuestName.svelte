@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { me } from '../../lib/me.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
@@ -24,7 +24,7 @@
       open.reintroduce();
       document.getElementById('words')?.focus();
     } catch (error) {
-      open.failure = plainly(error);
+      open.failure = describeError(error);
     } finally {
       isBusy = false;
     }

@@ -1,7 +1,7 @@
 <script lang="ts">
   import { onMount } from 'svelte';
   import { isPassing, type World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { casts } from '../../lib/casts.svelte';
   import { me } from '../../lib/me.svelte';
   import { to } from '../../lib/route';
@@ -57,7 +57,7 @@
 {#if !mayEnter}
   <SignIn {title} {lead} picture={who ? face : undefined} onsend={() => (isWanted = true)} />
 {:else if failure}
-  <Notice level={1} urgent title="You can’t sit down here" text={plainly(failure)} {...next} />
+  <Notice level={1} urgent title="You can’t sit down here" text={describeError(failure)} {...next} />
 {:else if isWanted}
   <Notice level={1} title="Pulling up a chair" text="One moment …" />
 {:else}

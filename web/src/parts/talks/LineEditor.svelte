@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import type { TalkLine } from '../../lib/talks/lines';
   import type { Talk } from '../../lib/talks/talk.svelte';
 
@@ -15,7 +15,7 @@
       if (text.trim() !== line.text) await talk.edit(line, text.trim());
       onclose();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -2,7 +2,7 @@
   import ArrowDown from '@lucide/svelte/icons/arrow-down';
   import ArrowUpToLine from '@lucide/svelte/icons/arrow-up-to-line';
   import { flushSync, untrack, type Snippet } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { router } from '../../lib/router.svelte';
   import { anchorOf, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { asBegun, saidSince } from '../../lib/talks/overtaking';
@@ -115,7 +115,7 @@
       await request();
       return true;
     } catch (error) {
-      talk.failure = plainly(error);
+      talk.failure = describeError(error);
       return false;
     } finally {
       isLoading = false;

@@ -10,7 +10,7 @@
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
   import { RoomTalk } from '../../lib/talks/room.svelte';
-  import { entitle } from '../../lib/title.svelte';
+  import { setPageTitle } from '../../lib/title.svelte';
   import Notice from '../Notice.svelte';
   import Room from './Room.svelte';
 
@@ -38,7 +38,7 @@
   const isNobody = $derived(talk?.state === 'idle' && found === null);
   const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
 
-  entitle(() => [isReady ? company?.title : 'A talk']);
+  setPageTitle(() => [isReady ? company?.title : 'A talk']);
   onMount(() => void me.tellZone());
 
   // A new talk's URL gets its id once the server has sent it, and it stays the same talk.

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { NOTE_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/talks/details';
@@ -27,7 +27,7 @@
       if (id !== null && 'title' in changes) talkList().retitle(id, talk.details?.title ?? title);
       onclose();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { World } from '../../lib/api/client';
   import { isWatched, stageOf } from '../../lib/front';
-  import { entitle } from '../../lib/title.svelte';
+  import { setPageTitle } from '../../lib/title.svelte';
   import { followChanges } from '../../lib/world/changes';
   import Later from '../Later.svelte';
   import Listening from './Listening.svelte';
@@ -21,7 +21,7 @@
     return world.stage === 'map' || (isMap && world.mechanics.includes('travel')) ? map : null;
   });
 
-  entitle(() => [world.title]);
+  setPageTitle(() => [world.title]);
   $effect(followChanges);
 </script>
 

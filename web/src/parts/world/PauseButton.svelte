@@ -2,7 +2,7 @@
   import Pause from '@lucide/svelte/icons/pause';
   import Play from '@lucide/svelte/icons/play';
   import type { World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { setPaused } from '../../lib/world/changes';
 
   interface Props {
@@ -19,7 +19,7 @@
 
   function turn(): void {
     onfailure(null);
-    if (world.mayOperate) setPaused(world.name, !isPaused).catch((error) => onfailure(plainly(error)));
+    if (world.mayOperate) setPaused(world.name, !isPaused).catch((error) => onfailure(describeError(error)));
     else isHeld = !isHeld;
   }
 </script>

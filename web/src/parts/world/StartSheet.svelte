@@ -1,6 +1,6 @@
 <script lang="ts">
   import { ask, type Character, client, isPassing, type World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { uuid } from '../../lib/uuid';
   import Choice from './Choice.svelte';
   import Sheet from '../Sheet.svelte';
@@ -39,7 +39,7 @@
       onstarted(conversationId);
       onclose();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
       // After a transient failure the conversation may have started anyway, so keep the same key.
       if (!isPassing(error)) attempt += 1;
     } finally {

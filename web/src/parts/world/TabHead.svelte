@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { World } from '../../lib/api/client';
   import { heading } from '../../lib/heading';
-  import { entitle } from '../../lib/title.svelte';
+  import { setPageTitle } from '../../lib/title.svelte';
   import { type Section, sectionsBeside } from '../../lib/world/sections';
 
   /** The header of a page under People or Past, with links to the other pages there. */
@@ -9,7 +9,7 @@
 
   const sections = $derived(sectionsBeside(section, world));
 
-  entitle(() => [section, world.title]);
+  setPageTitle(() => [section, world.title]);
 </script>
 
 <div class="head">

@@ -2,7 +2,7 @@
   import Ear from '@lucide/svelte/icons/ear';
   import X from '@lucide/svelte/icons/x';
   import { ask, client, type World } from '../../lib/api/client';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { steady, tree } from '../../lib/conversations/tree';
   import { names } from '../../lib/format';
   import { ACTIVE_MAX, type LiveWorld } from '../../lib/world/world.svelte';
@@ -26,7 +26,7 @@
 
   function close(id: string): void {
     onfailure(null);
-    ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } })).catch((error) => onfailure(plainly(error)));
+    ask(client.POST('/api/conversations/{id}/close', { params: { path: { id } } })).catch((error) => onfailure(describeError(error)));
   }
 </script>
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
-  import { plainly } from '../../lib/api/plain';
+  import { describeError } from '../../lib/api/plain';
   import { heading } from '../../lib/heading';
   import { me } from '../../lib/me.svelte';
   import AccountForm from './AccountForm.svelte';
@@ -27,7 +27,7 @@
 
   function beGuest(event: SubmitEvent): void {
     event.preventDefault();
-    me.beGuest(name.trim()).catch((error: unknown) => (failure = plainly(error)));
+    me.beGuest(name.trim()).catch((error: unknown) => (failure = describeError(error)));
   }
 </script>
 

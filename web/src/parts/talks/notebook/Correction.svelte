@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
 
   interface Props {
     text: string;
@@ -15,7 +15,7 @@
 
   function submit(event: SubmitEvent): void {
     event.preventDefault();
-    save(typed).then(onclose, (error: unknown) => (failure = plainly(error)));
+    save(typed).then(onclose, (error: unknown) => (failure = describeError(error)));
   }
 </script>
 

@@ -5,7 +5,7 @@
   import Trash2 from '@lucide/svelte/icons/trash-2';
   import { tick } from 'svelte';
   import { Answer } from '../../../lib/api/answer.svelte';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import { me } from '../../../lib/me.svelte';
   import type { Acquaintance } from '../../../lib/talks/acquaintance.svelte';
   import { type Entry, inOrder } from '../../../lib/talks/notebook';
@@ -44,7 +44,7 @@
     found.again();
   }
 
-  const showFailure = (error: unknown): string => (failure = plainly(error));
+  const showFailure = (error: unknown): string => (failure = describeError(error));
 
   function pin(entry: Entry): void {
     const pinned = !entry.pinned;

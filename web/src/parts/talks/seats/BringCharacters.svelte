@@ -1,7 +1,7 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import type { World } from '../../../lib/api/client';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import type { Likeness } from '../../../lib/talks/rooms';
   import type { Talk } from '../../../lib/talks/talk.svelte';
   import CharacterPicker from './CharacterPicker.svelte';
@@ -33,7 +33,7 @@
       isOpen = false;
       opener?.focus();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       busy = false;
     }

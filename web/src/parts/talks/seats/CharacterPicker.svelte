@@ -1,10 +1,10 @@
 <script lang="ts">
   import type { World } from '../../../lib/api/client';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import { plural } from '../../../lib/format';
   import { hasCompanions } from '../../../lib/front';
   import type { Likeness } from '../../../lib/talks/rooms';
-  import { askCandidates, isSame, type Candidate } from '../../../lib/talks/candidates';
+  import { fetchCandidates, isSame, type Candidate } from '../../../lib/talks/candidates';
   import { to } from '../../../lib/route';
   import MemberFace from '../MemberFace.svelte';
 
@@ -40,9 +40,9 @@
   async function load(): Promise<void> {
     failure = null;
     try {
-      all = await askCandidates(world);
+      all = await fetchCandidates(world);
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 

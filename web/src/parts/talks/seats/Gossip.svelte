@@ -1,5 +1,5 @@
 <script lang="ts">
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import { clock } from '../../../lib/clock.svelte';
   import { fullTime, moment } from '../../../lib/format';
   import { rooms, type RoomLine } from '../../../lib/talks/rooms';
@@ -41,7 +41,7 @@
       lines = (await rooms.gossip(room)).filter((line) => origin === undefined || line.origin === origin).toReversed();
       failure = null;
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 </script>

@@ -1,6 +1,6 @@
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import { isLocalLink } from '../../../lib/talks/local-link';
   import { invitationLinks, rooms } from '../../../lib/talks/rooms';
 
@@ -40,7 +40,7 @@
       onchange(link !== undefined);
       renewer?.focus();
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     }
   }
 

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { World } from '../../../lib/api/client';
-  import { plainly } from '../../../lib/api/plain';
+  import { describeError } from '../../../lib/api/plain';
   import { TITLE_CHARS_MAX } from '../../../lib/talks/details';
   import { rooms } from '../../../lib/talks/rooms';
   import { to } from '../../../lib/route';
@@ -35,7 +35,7 @@
       onclose();
       router.go(to.room(room.id));
     } catch (error) {
-      failure = plainly(error);
+      failure = describeError(error);
     } finally {
       busy = false;
     }
