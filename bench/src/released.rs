@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn a_figure_is_worse_when_all_its_rounds_are_beyond_noise() {
+    fn a_figure_counts_as_a_regression_only_if_all_its_rounds_exceed_the_noise() {
         let rate = Target::AtLeast(1.0);
         let time = Target::AtMost(1_000.0);
         assert!(worse("lines/s", rate, &[50.0, 60.0], "here"));
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn on_another_machine_only_ratios_and_memory_count() {
+    fn only_ratios_and_memory_are_compared_with_a_release_measured_on_another_machine() {
         let most = Target::AtMost(1_000.0);
         assert!(!worse("s", most, &[500.0], "there"));
         assert!(worse("", most, &[500.0], "there"));

@@ -62,7 +62,7 @@ async fn refuses_a_common_password(address: &str) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn roles_on_loopback_admit_a_common_password_until_a_gateway_lets_other_machines_in() {
+async fn separate_roles_accept_a_common_password_only_while_all_gateways_listen_on_loopback() {
     let scratch = Scratch::new(Setting::Shared).await;
     let auth = scratch.role("auth", &[]).await;
     let private = gateway_before(&scratch, &auth, "127.0.0.1:0").await;

@@ -8,19 +8,19 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 #[tokio::test]
-async fn the_whole_api_on_the_embedded_default() {
+async fn the_whole_api_works_on_the_embedded_default() {
     tour(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_whole_api_on_rabbitmq_and_postgresql() {
+async fn the_whole_api_works_on_rabbitmq_and_postgresql() {
     tour(Setting::Shared).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_whole_api_with_a_process_per_role() {
+async fn the_whole_api_works_with_a_process_per_role() {
     tour(Setting::Split).await;
 }
 
@@ -359,7 +359,7 @@ async fn an_idempotency_key_starts_one_conversation_even_across_a_restart() {
 }
 
 #[tokio::test]
-async fn closing_ends_the_talk() {
+async fn nothing_is_said_after_a_conversation_is_closed() {
     let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
     let server = scratch.up(&["--pace", "150ms"]).await;
     let api = server.api().await;

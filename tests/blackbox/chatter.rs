@@ -253,7 +253,7 @@ async fn a_server_that_was_frozen_does_not_expire_its_bots() {
 }
 
 #[tokio::test]
-async fn a_crowd_talks_and_none_of_it_is_stored() {
+async fn a_crowd_of_bots_on_the_memory_store_writes_no_database() {
     let scratch = Scratch::of_bots(Setting::Embedded, "queue = \"{world}.{slug}\"").await;
     let mut server = scratch.up(&["--store=memory", "--bots=50"]).await;
     let api = server.api().await;

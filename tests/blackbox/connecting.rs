@@ -308,7 +308,7 @@ async fn neither_a_visitor_nor_a_page_of_another_origin_reaches_a_provider() {
 }
 
 #[tokio::test]
-async fn a_flag_a_variable_or_the_settings_file_wins_and_is_named() {
+async fn a_configured_model_overrides_the_connected_one_and_its_source_is_named() {
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;
     let choice = choice(&provider, Provider::OpenAi);

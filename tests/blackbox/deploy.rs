@@ -121,7 +121,7 @@ async fn told(socket: &mut Socket, until: usize) -> (Vec<u64>, Option<String>, O
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_chat_ws_is_replaced_without_a_lost_session() {
+async fn a_rolling_update_of_the_chat_ws_role_loses_no_session() {
     let scratch = Scratch::for_people(Setting::Shared).await;
     let redis = std::env::var("PARLOR_TEST_REDIS_URL").unwrap();
     let cache = format!("--cache={redis}?prefix={}", scratch.world.name);

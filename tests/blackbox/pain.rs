@@ -310,7 +310,7 @@ async fn a_crisis_is_answered_whoever_is_addressed() {
 }
 
 #[tokio::test]
-async fn a_prefill_takes_away_neither_help_nor_gentleness() {
+async fn a_prefill_disables_neither_crisis_help_nor_the_gentle_answer() {
     let house = Gossips::start(Setting::Embedded, "", "").await;
     let model = format!("{}/ross", house.scratch.world.name);
     for (path, list) in [

@@ -109,7 +109,7 @@ fn envelope_of_a_line(mail: &Mail, scratch: &Scratch, conversation: &str) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_partner_never_gets_what_is_said_behind_its_back() {
+async fn gossip_never_reaches_the_queue_of_its_subject() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.3).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let plain = Plain::connect(scratch.amqp()).await;
@@ -257,7 +257,7 @@ async fn looked_after(scratch: &Scratch, plain: &Plain, first: &str) {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn what_another_consumer_rejects_can_be_replayed_and_the_talk_goes_on() {
+async fn a_message_rejected_by_another_consumer_can_be_replayed_and_the_conversation_continues() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _ross = scratch
@@ -287,7 +287,7 @@ async fn what_another_consumer_rejects_can_be_replayed_and_the_talk_goes_on() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn the_same_message_twice_is_answered_once() {
+async fn a_duplicate_message_is_answered_once() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _ross = scratch

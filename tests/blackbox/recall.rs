@@ -74,7 +74,7 @@ async fn a_grudge_is_borne(setting: Setting) {
 }
 
 #[tokio::test]
-async fn a_character_bears_a_grudge_embedded() {
+async fn a_character_bears_a_grudge_on_the_embedded_default() {
     a_grudge_is_borne(Setting::Embedded).await;
 }
 

@@ -153,13 +153,13 @@ async fn paid_once(town: Town) {
 }
 
 #[tokio::test]
-async fn an_attempt_is_paid_once_on_sqlite() {
+async fn a_recovery_attempt_is_paid_once_on_sqlite() {
     paid_once(Town::without_people("sqlite".to_owned())).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn an_attempt_is_paid_once_on_postgres() {
+async fn a_recovery_attempt_is_paid_once_on_postgres() {
     let database = Database::fresh().await;
     paid_once(Town::without_people(database.url.clone())).await;
 }

@@ -379,13 +379,13 @@ async fn forgetting_holds_whoever_asks(setting: Setting) {
 }
 
 #[tokio::test]
-async fn forgetting_holds_whoever_asks_and_in_branches() {
+async fn a_forgotten_line_is_not_recalled_for_anybody_or_in_branches() {
     forgetting_holds_whoever_asks(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn forgetting_holds_on_postgresql_too() {
+async fn a_forgotten_line_is_not_recalled_on_postgresql() {
     forgetting_holds_whoever_asks(Setting::Split).await;
 }
 

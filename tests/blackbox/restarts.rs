@@ -144,7 +144,7 @@ async fn the_others_go_on_when_one_role_is_killed() {
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_killed_gateway_is_started_again_and_the_talk_has_gone_on() {
+async fn a_killed_gateway_is_restarted_and_the_conversation_has_continued() {
     let scratch = Scratch::with_gossip(Setting::Split, 0.0).await;
     let server = scratch.up(&["--pace", "100ms"]).await;
     let id = server

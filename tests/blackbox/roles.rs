@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn each_character_is_a_service_that_starts_a_talk_itself() {
+async fn each_character_is_a_service_that_starts_a_conversation_itself() {
     let scratch = Scratch::with_gossip(Setting::Shared, 0.0).await;
     let gateway = scratch.role("gateway", &[]).await;
     let _relay = scratch.role("relay", &[]).await;

@@ -186,13 +186,13 @@ async fn each_knows_only_what_they_witnessed(setting: Setting) {
 }
 
 #[tokio::test]
-async fn each_knows_only_what_they_witnessed_in_one_process() {
+async fn room_members_know_only_what_they_witnessed_in_one_process() {
     each_knows_only_what_they_witnessed(Setting::Embedded).await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn each_knows_only_what_they_witnessed_in_roles() {
+async fn room_members_know_only_what_they_witnessed_with_separate_roles() {
     each_knows_only_what_they_witnessed(Setting::Split).await;
 }
 

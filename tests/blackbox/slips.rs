@@ -122,13 +122,13 @@ async fn wrong_files_change_nothing_and_a_replaced_store_can_be_restored(store: 
 }
 
 #[tokio::test]
-async fn a_restore_into_sqlite_checks_first_and_leaves_a_way_back() {
+async fn a_restore_into_sqlite_checks_first_and_can_be_undone() {
     wrong_files_change_nothing_and_a_replaced_store_can_be_restored("sqlite").await;
 }
 
 #[tokio::test]
 #[ignore = "needs servers: make test"]
-async fn a_restore_into_postgresql_checks_first_and_leaves_a_way_back() {
+async fn a_restore_into_postgresql_checks_first_and_can_be_undone() {
     let database = Database::fresh().await;
     wrong_files_change_nothing_and_a_replaced_store_can_be_restored(&database.url).await;
 }

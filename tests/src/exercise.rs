@@ -267,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_come_with_what_is_seen_after_them() {
+    fn commands_are_parsed_with_their_expected_output() {
         let file = "Try:\n```sh\nls\nls\n```\nand\n```sh again\nps\n```\n```text\nPID\n…\n```\n";
         let steps = steps(file);
         assert_eq!(steps.len(), 2);
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn what_differs_is_left_open_and_nothing_else() {
+    fn expected_output_matches_exactly_except_for_its_wildcards() {
         for (told, seen, is) in [
             ("ready 3", "ready 3\n", true),
             ("ready 3", "ready 33", false),

@@ -232,7 +232,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn flaws_are_found() {
+    fn duplicates_and_gaps_in_an_order_are_counted() {
         assert_eq!(flaws(&[1, 2, 3]), (0, 0));
         assert_eq!(flaws(&[]), (0, 0));
         assert_eq!(flaws(&[1, 2, 2, 3]), (1, 0));

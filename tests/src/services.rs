@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_database_of_the_same_server() {
+    fn the_database_name_in_a_url_is_replaced() {
         let url = |url| with_database(url, "x");
         assert_eq!(
             url("postgres://a:b@h:1/postgres?ssl=no"),

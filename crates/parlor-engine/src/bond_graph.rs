@@ -178,7 +178,7 @@ mod tests {
     }
 
     #[test]
-    fn a_friendship_that_sours_shows_in_its_weeks() {
+    fn weekly_bonds_show_a_worsening_friendship() {
         let lines = [
             said(
                 "Bo",

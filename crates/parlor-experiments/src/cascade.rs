@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broadcast_is_broad_and_a_chain_is_deep() {
+    fn a_broadcast_cascade_has_breadth_and_a_chain_has_depth() {
         let star = cascade(&[(7, 7), (1, 7), (2, 7), (3, 7)]);
         let shape = (star.scale(), star.depth(), star.breadth());
         assert_eq!(shape, (4, 1, 3));

@@ -136,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn critical_values_are_those_of_the_tables() {
+    fn critical_t_values_match_the_published_tables() {
         for (freedom, t) in [
             (1, 12.706_205),
             (2, 4.302_653),
@@ -163,13 +163,13 @@ mod tests {
     }
 
     #[test]
-    fn a_tiny_p_keeps_its_digits() {
+    fn a_very_small_p_value_keeps_its_precision() {
         // With two degrees of freedom it tends to 1 / t².
         assert!((two_sided_p(1e6, 2) / 1e-12 - 1.0).abs() < 1e-6);
     }
 
     #[test]
-    fn one_value_has_no_spread() {
+    fn a_single_value_has_no_deviation_interval_or_p_value() {
         let estimate = MeanEstimate::of([3.0]).unwrap();
         assert_eq!(
             (estimate.sd, estimate.interval, estimate.p()),

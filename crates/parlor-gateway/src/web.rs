@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_of_the_api_are_for_programs() {
+    fn api_paths_are_distinguished_from_page_paths() {
         for path in ["/api", "/api/worlds", "/docs/", "/openapi.json", "/metrics"] {
             assert!(is_for_programs(&uri(path)), "{path}");
         }

@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_attempt_makes_it_harder() {
+    fn a_failed_recovery_attempt_raises_the_difficulty() {
         let steps = [Difficulty::Easy, Difficulty::Normal, Difficulty::Hard];
         assert_eq!(
             steps.map(Difficulty::harder),

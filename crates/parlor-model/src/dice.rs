@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn same_seed_event_and_label_roll_the_same() {
+    fn dice_with_the_same_seed_event_and_label_give_the_same_rolls() {
         let dice = Dice::new(7, Uuid::from_u128(1));
         assert_eq!(dice.roll("gossip").bits(), dice.roll("gossip").bits());
         assert_ne!(dice.roll("gossip").bits(), dice.roll("aside").bits());
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn certain_and_impossible_are_exact() {
+    fn chances_of_zero_and_one_are_exact() {
         let mut roll = Dice::new(1, Uuid::nil()).roll("x");
         assert!((0..1000).all(|_| !roll.chance(0.0)));
         assert!((0..1000).all(|_| roll.chance(1.0)));

@@ -202,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kind_has_one_name_everywhere() {
+    fn a_fault_kind_has_the_same_name_in_json_and_when_parsed() {
         for kind in FaultKind::ALL {
             assert_eq!(serde_json::json!(kind), kind.name());
             assert_eq!(FaultKind::named(kind.name()), Ok(kind));

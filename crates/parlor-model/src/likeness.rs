@@ -213,7 +213,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_alike_whatever_disguises_them() {
+    fn lookalike_names_are_detected_despite_disguises() {
         let padded = format!("Bob Miller{}x", ".".repeat(60));
         let stretched = format!("Bob{} Miller", "\u{200d}".repeat(70));
         for disguised in [
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_number_is_never_cut_off() {
+    fn the_number_added_to_a_long_name_is_not_truncated() {
         let long = "x".repeat(LABEL_CHARS_MAX);
         let mut taken = NamesInTalk::of([format!("{long}a").as_str()]);
         let name = taken.take(&format!("{long}b"));

@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn code_ends_where_it_is_closed() {
+    fn code_spans_and_blocks_end_at_their_closing_marks() {
         for inside in [
             "a `b",
             "a ``b ` c",

@@ -110,7 +110,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn only_accepts_the_allowed_names_and_missing_values() {
+    fn a_restricted_field_accepts_only_the_allowed_names_or_no_value() {
         let question =
             DecisionRequest::new("move", "", "", json!({})).only("/to", vec!["Ross".into()]);
         let check = |decision: Value| question.checks[0](&decision);

@@ -76,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn a_spread_has_the_median_in_the_middle() {
+    fn a_spread_reports_the_median_as_its_middle_value() {
         let spread = [3.0, 1.0, 2.0, 10.0]
             .into_iter()
             .collect::<Samples>()

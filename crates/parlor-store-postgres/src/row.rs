@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_array_text_quotes_what_would_end_an_item() {
+    fn an_array_literal_quotes_its_delimiters() {
         let items = ["Ross".to_owned(), "a\"b\\c,{}".to_owned(), String::new()];
         assert_eq!(array_text(&items), "{\"Ross\",\"a\\\"b\\\\c,{}\",\"\"}");
         assert_eq!(array_text(&[""; 0]), "{}");

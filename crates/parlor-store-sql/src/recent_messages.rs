@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_said_here_is_remembered_by_who_heard_it() {
+    fn recent_messages_are_returned_to_the_characters_who_heard_them() {
         let tails = RecentMessages::default();
         tails.begin(&conversation());
         tails.note([
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn what_has_ended_takes_no_room() {
+    fn an_ended_conversation_is_evicted_from_the_cache() {
         let tails = RecentMessages::default();
         tails.begin(&conversation());
         tails.note([line(1, "Joey")]);

@@ -245,7 +245,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_survive_being_joined() {
+    fn joined_names_can_be_split_again() {
         for list in [vec![], vec!["Ross"], vec!["Joe, \"Ann\"", "张伟", "a b"]] {
             let names: Vec<Name> = list.into_iter().map(Name::from).collect();
             assert_eq!(split(&join(&names).unwrap()), names);

@@ -134,7 +134,7 @@ async fn written_data_survives_reopening_the_store() {
 }
 
 #[tokio::test]
-async fn a_closed_store_says_so() {
+async fn a_closed_store_returns_an_error_that_says_it_is_closed() {
     for store in [open(SqliteOptions::memory()).await, {
         let directory = tempfile::tempdir().unwrap();
         open(SqliteOptions::file(directory.path().join("parlor.db"))).await

@@ -337,7 +337,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn runs_and_packed_numbers_are_as_the_specification_shows() {
+    fn hybrid_encoding_matches_the_parquet_specification() {
         // Its own example: 0 to 7 in three bits each.
         assert_eq!(
             hybrid(&[0, 1, 2, 3, 4, 5, 6, 7], 3),

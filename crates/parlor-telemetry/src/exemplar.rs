@@ -43,7 +43,7 @@ mod tests {
     use parlor_ports::trace::SpanContext;
 
     #[test]
-    fn a_value_has_the_trace_that_it_was_measured_in() {
+    fn an_exemplar_has_the_trace_in_which_it_was_measured() {
         let outer = Uuid::from_u128(1);
         let inner = Uuid::from_u128(2);
         let seen = of(outer, || (trace(), of(inner, trace), trace()));
@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_value_belongs_to_the_work_of_its_task() {
+    async fn an_exemplar_belongs_to_the_work_of_its_own_task() {
         let place = SpanContext {
             trace: Uuid::from_u128(1),
             span: 2,

@@ -70,7 +70,7 @@ mod tests {
     use std::time::Duration;
 
     #[test]
-    fn who_reads_along_sees_all_and_a_flood_is_cut_short() {
+    fn the_log_quota_allows_a_normal_rate_and_limits_a_flood() {
         let quota = LogQuota::default();
         let start = Instant::now();
         let granted = |after: u64, tries: u32| {
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_line_is_known_as_such() {
+    fn the_last_permit_of_the_log_quota_is_marked() {
         let quota = LogQuota::default();
         let now = Instant::now();
         let last = (0..3_000).filter(|_| quota.take_at(now) == Permit::Last);

@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_are_short() {
+    fn figures_are_formatted_compactly() {
         let now = DateTime::UNIX_EPOCH + TimeDelta::days(3);
         let shown = |cell: PaneCell| cell.show(now);
         assert_eq!(shown(PaneCell::Count(9_999)), "9999");

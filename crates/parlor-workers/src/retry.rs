@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn waits_grow_to_a_bound() {
+    fn retry_delays_grow_up_to_a_limit() {
         let mut backoff = Backoff::new(Uuid::nil());
         let waits: Vec<_> = (0..100).map(|_| backoff.next_wait()).collect();
         assert!(waits[0] <= FIRST);

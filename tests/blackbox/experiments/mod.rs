@@ -131,7 +131,7 @@ print("the same")
 "#;
 
 #[tokio::test]
-async fn parquet_holds_what_csv_holds() {
+async fn parquet_and_csv_results_have_the_same_data() {
     let dir = tempfile::tempdir().unwrap();
     let results = example(dir.path(), "--format=csv,parquet").await;
     assert_eq!(python(&results, BOTH).await, "the same\n");

@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn settling_twice_sends_nothing_twice() {
+    fn settling_a_delivery_twice_sends_one_acknowledgement() {
         let mut tags = tags(&[1, 2]);
         assert_eq!(tags.acknowledge(vec![1, 2]), [UpTo(2)]);
         assert_eq!(tags.acknowledge(vec![1, 2]), []);

@@ -193,12 +193,12 @@ mod tests {
     }
 
     #[test]
-    fn an_envelope_survives_the_wire() {
+    fn an_envelope_round_trips_through_its_wire_format() {
         assert_eq!(decode(&encode(&envelope())), Ok(Arc::new(envelope())));
     }
 
     #[test]
-    fn other_prefixes_and_cases_are_understood() {
+    fn cloudevents_headers_are_decoded_with_any_known_prefix_in_any_case() {
         for prefix in ["ce-", "ce_", "cloudEvents_", "CLOUDEVENTS:", "Ce-"] {
             let message = renamed(|name| name.replace(PREFIX, prefix));
             assert_eq!(decode(&message), Ok(Arc::new(envelope())), "{prefix}");
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn an_attribute_without_a_prefix_is_somebody_elses_header() {
+    fn a_header_without_a_cloudevents_prefix_is_not_read_as_an_attribute() {
         let foreign = decode(&renamed(|name| name.replace(PREFIX, ""))).unwrap_err();
         assert!(
             foreign.reason.contains("'specversion' is missing"),

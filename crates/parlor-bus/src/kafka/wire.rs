@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn an_envelope_survives_the_wire() {
+    fn an_envelope_round_trips_through_its_wire_format() {
         let record = encode(&envelope(), "k".to_owned());
         assert_eq!(decode(&record), Ok(Arc::new(envelope())));
         assert_eq!(record.text("ce_specversion"), Some("1.0"));
@@ -166,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn other_prefixes_and_cases_are_understood() {
+    fn cloudevents_headers_are_decoded_with_any_known_prefix_in_any_case() {
         for prefix in ["ce-", "CE_", "cloudEvents_", "CLOUDEVENTS:"] {
             let record = renamed(|name| name.replace(PREFIX, prefix));
             assert_eq!(decode(&record), Ok(Arc::new(envelope())), "{prefix}");
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_without_value_or_headers_is_foreign() {
+    fn an_empty_record_is_reported_as_not_being_an_envelope() {
         let foreign = decode(&KafkaRecord::default()).unwrap_err();
         assert_eq!(foreign.body, Bytes::new());
         assert!(foreign.reason.contains("not a Parlor envelope"));

@@ -221,7 +221,7 @@ async fn a_record_of_the_maximum_size_is_truncated_to_fit_a_dead_letter() {
 /// has no lag in the end.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Kafka: make test"]
-async fn members_come_and_go_over_a_large_backlog() {
+async fn consumers_can_join_and_leave_a_group_with_a_large_backlog() {
     const COUNT: u128 = 10_000;
     let topology = topology(&fresh_world());
     let bus = connect().await;

@@ -46,7 +46,7 @@ async fn calls_fail_fast_while_redis_is_down_and_succeed_after_its_restart() {
 
 #[tokio::test]
 #[ignore = "needs Redis: make test"]
-async fn a_cache_that_hangs_keeps_nobody_waiting() {
+async fn calls_to_a_hanging_cache_time_out_and_then_fail_fast() {
     let server = Server::start(&[]);
     let cache = cache(&server);
     until_it_answers(&cache).await;

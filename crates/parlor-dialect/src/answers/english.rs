@@ -109,7 +109,7 @@ mod tests {
     use parlor_model::world::answers::SHARED_QUESTIONS;
 
     #[test]
-    fn every_form_means_a_question_that_a_world_can_answer() {
+    fn every_english_phrase_maps_to_a_known_question() {
         for form in &ENGLISH.forms {
             assert!(!form.patterns.is_match("xyzzy"), "{}", form.means);
             for means in form.otherwise.iter().chain([&form.means]) {

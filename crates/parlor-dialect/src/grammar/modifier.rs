@@ -166,14 +166,14 @@ mod tests {
     }
 
     #[test]
-    fn capitalize_raises_the_first_letter() {
+    fn capitalize_makes_the_first_letter_upper_case() {
         assert_eq!(apply("capitalize", "coffee house"), "Coffee house");
         assert_eq!(apply("capitalize", "éclair"), "Éclair");
         assert_eq!(apply("capitalize", ""), "");
     }
 
     #[test]
-    fn capitalize_all_raises_each_word() {
+    fn capitalize_all_capitalizes_each_word() {
         assert_eq!(
             apply("capitalizeAll", "the coffee-house don't"),
             "The Coffee-House Don't"
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chooses_the_article_by_sound() {
+    fn the_modifier_a_chooses_the_article_by_sound() {
         for (word, right) in [
             ("apple", "an apple"),
             ("sandwich", "a sandwich"),
@@ -196,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn s_makes_plurals() {
+    fn the_modifier_s_makes_plurals() {
         for (word, right) in [
             ("dinosaur", "dinosaurs"),
             ("bus", "buses"),
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn ed_makes_past_tenses() {
+    fn the_modifier_ed_makes_past_tenses() {
         for (word, right) in [
             ("walk", "walked"),
             ("bake", "baked"),
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unknown_modifier_shows_itself() {
+    fn an_unknown_modifier_is_shown_in_the_output() {
         assert_eq!(apply("shout", "x"), "x((.shout))");
     }
 }

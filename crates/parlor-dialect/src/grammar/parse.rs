@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_names_its_column_and_the_remedy() {
+    fn a_parse_error_names_its_column_and_the_remedy() {
         for (text, column, part) in [
             ("one #two", 5, "# is not closed"),
             ("ä #two", 3, "# is not closed"),

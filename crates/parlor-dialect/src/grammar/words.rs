@@ -314,14 +314,14 @@ mod tests {
     }
 
     #[test]
-    fn the_longest_cue_comes_first_then_the_first() {
+    fn cues_are_ordered_by_length_and_then_by_position() {
         let index = index(&[("job", 1), ("dinosaur", 2), ("cat", 3)]);
         assert_eq!(found(&index, "a job for a dinosaur"), [2, 1]);
         assert_eq!(found(&index, "a cat with a job"), [3, 1]);
     }
 
     #[test]
-    fn the_last_sentence_comes_before_the_others() {
+    fn cues_in_the_last_sentence_rank_first() {
         let index = index(&[("job", 1), ("dinosaur", 2)]);
         assert_eq!(found(&index, "I saw a dinosaur. How is the job?"), [1, 2]);
     }
@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn the_telling_word_is_the_longest_that_says_something() {
+    fn the_keyword_of_a_line_is_its_longest_meaningful_word() {
         let word = |line| keyword_of(line, &["Ross", "Rachel"]);
         assert_eq!(
             word("Somebody should really feed the pigeons").as_deref(),
@@ -357,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn an_endless_line_is_looked_at_from_its_end() {
+    fn only_the_end_of_a_very_long_line_is_searched_for_cues() {
         let line = format!("dinosaur {} job", "é".repeat(500_000));
         assert_eq!(found(&index(&[("job", 1), ("dinosaur", 2)]), &line), [1]);
     }

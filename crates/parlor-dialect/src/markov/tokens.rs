@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn tokens_put_together_give_the_sentence_again() {
+    fn joining_the_tokens_restores_the_sentence() {
         for sentence in [
             "Who ate my sandwich, Joey?",
             "Das Donaudampfschiff fährt um acht – „pünktlich“, sagt er.",
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn sentences_end_where_their_language_ends_them() {
+    fn sentences_are_split_at_the_punctuation_of_their_language() {
         let found = |text| sentences(text).map(str::to_owned).collect::<Vec<_>>();
         assert_eq!(found("Hm. Why? No!\nNext"), ["Hm.", "Why?", "No!", "Next"]);
         assert_eq!(found("你好。你呢？"), ["你好。", "你呢？"]);
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lonely_bracket_goes_and_a_face_stays() {
+    fn an_unmatched_bracket_is_removed_but_an_emoticon_is_kept() {
         assert_eq!(balance("he said (no"), "he said no");
         assert_eq!(balance("he said \"no"), "he said no");
         assert_eq!(balance("well :)"), "well :)");

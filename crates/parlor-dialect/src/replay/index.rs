@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn the_line_that_shares_the_rare_words_is_the_most_alike() {
+    fn the_line_that_shares_rare_words_is_the_best_match() {
         let lines = [
             "are you coming to the party",
             "who ate the sandwich",
@@ -232,13 +232,13 @@ mod tests {
     }
 
     #[test]
-    fn chinese_is_matched_by_neighbours() {
+    fn chinese_is_matched_by_pairs_of_adjacent_characters() {
         let lines = ["我今天很高兴", "你吃饭了吗", "明天见"];
         assert_eq!(best_of(&lines, "你今天吃饭了没有"), Some(1));
     }
 
     #[test]
-    fn a_word_that_is_everywhere_still_finds_something() {
+    fn a_word_that_occurs_in_every_line_still_gives_a_match() {
         let lines = vec!["well well"; 5_000];
         assert!(best_of(&lines, "well").is_some());
     }

@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_is_not_said_again_while_there_are_others() {
+    fn a_template_line_is_not_repeated_while_unused_ones_remain() {
         let book = book();
         let mut roll = Dice::new(1, Uuid::nil()).roll("x");
         let (one, first) = book.say(&phrase(SpeechAct::Agree), &[], &mut roll);
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_file_does_not_have_is_taken_from_what_is_near() {
+    fn a_missing_speech_act_falls_back_to_a_similar_one() {
         let book = book();
         let mut roll = Dice::new(1, Uuid::nil()).roll("x");
         let (number, _) = book.say(&phrase(SpeechAct::Answer), &[], &mut roll);

@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_come_out_and_come_out_alike() {
+    fn faults_occur_at_their_configured_rates_and_are_reproducible() {
         let script = Script::new(7)
             .share(Fault::Status(500), 0.3)
             .share(Fault::Silence, 0.1);

@@ -112,7 +112,7 @@ fn a_question_is_recognised_however_it_is_typed() {
 }
 
 #[test]
-fn slips_follow_ups_and_tastes_are_recognised() {
+fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
     assert_answers(&[
         ("do you have a girlfreind", "<love>"),
         ("waht is your favourit colour", "<colour>"),
@@ -161,7 +161,7 @@ fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
 }
 
 #[test]
-fn what_a_person_plainly_told_is_remembered_and_nothing_else() {
+fn a_script_remembers_only_what_a_person_clearly_stated() {
     assert_answers(&[
         ("hi im nora", "<introduced Nora>"),
         ("I'm Élodie.", "<introduced Élodie>"),
@@ -252,7 +252,7 @@ const VEILED: [&str; 20] = [
 ];
 
 #[test]
-fn what_is_not_understood_is_not_repeated_or_approved() {
+fn a_script_neither_repeats_nor_approves_a_line_that_it_does_not_understand() {
     assert_answers(&VEILED.map(|line| (line, "<listening>")));
     let asked_back = VEILED.map(|line| format!("{line}|What do you know about me?"));
     assert_answers(&asked_back.each_ref().map(|lines| (&**lines, "<not-told>")));
@@ -345,7 +345,7 @@ fn every_kind_of_scripted_dialect_has_the_answers_but_only_for_people() {
 }
 
 #[test]
-fn no_sentence_comes_three_times_in_a_talk() {
+fn a_script_says_no_sentence_three_times_in_a_talk() {
     let lines = ["Where do you work?", "Why is ice slippery?", "It rained."].repeat(5);
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
@@ -390,7 +390,7 @@ fn no_two_bundled_characters_give_a_stranger_the_same_sentence() {
 }
 
 #[test]
-fn bots_differ_in_what_they_say_of_themselves_and_each_keeps_to_its_own() {
+fn bots_describe_themselves_differently_and_each_stays_consistent() {
     let source = std::fs::read_to_string(worlds().join("chatter.toml")).unwrap();
     let chatter: toml::Table = source.parse().unwrap();
     let answers = toml::Table::from_iter([("answers".to_owned(), chatter["answers"].clone())]);
@@ -411,7 +411,7 @@ fn bots_differ_in_what_they_say_of_themselves_and_each_keeps_to_its_own() {
 }
 
 #[test]
-fn a_mistake_in_the_answers_is_told_with_its_place_and_remedy() {
+fn an_error_in_the_answers_is_reported_with_its_location_and_remedy() {
     for (tables, parts) in [
         ("[answers]\nwrok = [\"a\"]", ["toml:4:", "mean 'work'"]),
         ("[answers]\nbus = [\"a\"]", ["toml:4:", "under [questions]"]),
@@ -442,7 +442,7 @@ fn bundled(name: &str) -> World {
 
 /// With `--nocapture` it prints the talks, to be read after a change to the patterns or the answers.
 #[test]
-fn what_strangers_type_gets_whole_sentences() {
+fn typical_lines_from_visitors_are_answered_in_whole_sentences() {
     for row in include_str!("strangers.txt").lines() {
         let (who, lines) = row.split_once('|').unwrap();
         let (world, slug) = who.split_once('/').unwrap();
@@ -456,7 +456,7 @@ fn what_strangers_type_gets_whole_sentences() {
 }
 
 #[test]
-fn who_joins_in_is_told_the_topic() {
+fn a_person_who_joins_in_is_told_the_topic() {
     for name in ["friends", "companions", "hogwarts", "chatlings"] {
         let world = bundled(name);
         let dialects = registry::build(&world, None).unwrap();

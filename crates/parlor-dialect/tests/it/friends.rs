@@ -111,7 +111,7 @@ fn the_banter_has_at_least_400_lines_and_no_problem() {
 }
 
 #[test]
-fn what_they_say_is_well_formed() {
+fn the_friends_lines_are_well_formed() {
     for (_, line) in talk(400) {
         let text = &line.text;
         for slip in [
@@ -224,7 +224,7 @@ fn reminded(world: &World, slug: &str, line: &PromptLine, n: u64) -> Prompt {
 }
 
 #[test]
-fn a_friend_comes_back_to_what_was_said_in_anger() {
+fn a_friend_brings_up_an_earlier_angry_line() {
     let world = friends();
     let dialects = registry::build(&world, None).unwrap();
     let say = |prompt: &Prompt| {

@@ -21,7 +21,7 @@ fn say(rules: serde_json::Value, heard: &str) -> String {
 }
 
 #[test]
-fn every_rule_of_a_symbol_comes_up() {
+fn every_rule_of_a_symbol_is_eventually_chosen() {
     let grammar = grammar(json!({"origin": ["a", "b", "c"]}));
     let mut roll = Dice::new(1, Uuid::nil()).roll("test");
     let said: HashSet<_> = (0..100)
@@ -74,7 +74,7 @@ fn an_action_may_push_a_list_or_run_a_symbol() {
 }
 
 #[test]
-fn an_unknown_symbol_shows_itself() {
+fn an_unknown_symbol_is_shown_in_the_output() {
     assert_eq!(expand(json!({"origin": "a #b# c"})), "a ((b)) c");
 }
 
@@ -121,7 +121,7 @@ fn feelings_questions_and_shouts_are_cues() {
 }
 
 #[test]
-fn nobody_comes_back_to_what_grieves_the_other() {
+fn a_grammar_does_not_bring_up_an_earlier_line_about_grief() {
     let grammar = grammar(json!({"origin": "-", "cue:grief": ["died"],
         "reply:grief": "Sorry.", "reply:before": "#before#"}));
     let mut prompt = reply("No.");
@@ -155,7 +155,7 @@ fn a_conversation_opens_gossips_comments_and_closes_with_rules_of_its_own() {
 }
 
 #[test]
-fn provided_symbols_say_what_the_prompt_knows() {
+fn built_in_symbols_are_filled_from_the_prompt() {
     let mut prompt = reply("You ate the whole cheesecake, Joey, and Rachel saw it");
     prompt.to = vec!["Ross".into(), "Chandler".into()];
     let rules =
@@ -169,7 +169,7 @@ fn provided_symbols_say_what_the_prompt_knows() {
 }
 
 #[test]
-fn the_grammars_own_words_stand_in_for_what_is_not_there() {
+fn the_grammars_own_rules_replace_values_that_the_prompt_lacks() {
     let mut prompt = reply("Oh");
     prompt.topic = None;
     let rules = json!({"reply": "#topic#, #other#, #who#", "topic": "the weather"});
@@ -180,7 +180,7 @@ fn the_grammars_own_words_stand_in_for_what_is_not_there() {
 }
 
 #[test]
-fn a_heard_line_is_data() {
+fn a_heard_line_is_not_expanded_as_grammar() {
     for hostile in [
         "#origin#",
         "[x:y]#x#",
@@ -207,7 +207,7 @@ fn a_heard_line_cant_break_the_line() {
 }
 
 #[test]
-fn the_very_same_line_is_rolled_again() {
+fn a_line_that_would_repeat_an_earlier_one_is_generated_again() {
     let grammar = grammar(json!({"reply": ["one", "two", "three", "four"]}));
     let repeats = (0..200)
         .filter(|n| {
@@ -221,7 +221,7 @@ fn the_very_same_line_is_rolled_again() {
 }
 
 #[test]
-fn the_same_prompt_gives_the_same_words_and_other_dice_others() {
+fn a_grammar_is_deterministic_for_the_same_prompt_and_dice() {
     let rules: Vec<_> = (0..1_000).map(|n| n.to_string()).collect();
     let grammar = grammar(json!({"origin": rules}));
     let prompt = reply("Oh");
@@ -233,7 +233,7 @@ fn the_same_prompt_gives_the_same_words_and_other_dice_others() {
 }
 
 #[test]
-fn a_grammar_that_leads_back_to_itself_ends() {
+fn a_recursive_grammar_terminates() {
     for rules in [
         json!({"origin": "#origin#"}),
         json!({"origin": "x#origin##origin#"}),
@@ -247,7 +247,7 @@ fn a_grammar_that_leads_back_to_itself_ends() {
 }
 
 #[test]
-fn a_few_bytes_of_grammar_cant_make_a_line_without_end() {
+fn a_small_grammar_cannot_expand_into_an_unbounded_line() {
     let long = "a".repeat(1 << 20);
     let grown = format!("#x{}#", ".replace(a,aaaaaaaaaa)".repeat(11));
     let kept = format!("{}#x#", "[x:#long#]".repeat(20_000));
@@ -261,7 +261,7 @@ fn a_few_bytes_of_grammar_cant_make_a_line_without_end() {
 }
 
 #[test]
-fn the_check_finds_what_is_wrong() {
+fn the_grammar_check_reports_errors() {
     for (rules, part) in [
         (
             json!({"origin": "#dnier#", "dinner": "x"}),
@@ -293,7 +293,7 @@ fn the_check_finds_what_is_wrong() {
 }
 
 #[test]
-fn a_fault_names_its_place() {
+fn a_grammar_error_names_its_location() {
     let fault = |json: &str| Grammar::parse(json).unwrap_err().to_string();
     assert!(
         fault("{\n  \"a\": 1}").contains("line 2 column 8"),
@@ -331,7 +331,7 @@ fn a_published_grammar_speaks_as_in_tracery_whatever_its_symbols_are_called() {
 }
 
 #[test]
-fn a_rule_for_an_occasion_stands_alone() {
+fn a_reply_rule_is_the_start_symbol_if_no_other_rule_refers_to_it() {
     // Nothing else leads to `reply`, so it is where replies begin.
     let rules = json!({"origin": "origin", "reply": "reply"});
     assert_eq!(say(rules, "Well."), "reply");
@@ -419,7 +419,7 @@ proptest! {
     })]
 
     #[test]
-    fn a_grammar_that_is_written_says_what_was_meant(rules in written()) {
+    fn a_generated_grammar_expands_as_expected(rules in written()) {
         let mut sheet = serde_json::Map::new();
         // Everything is used, as in a grammar that somebody publishes.
         let all: String = NAMES.iter().map(|name| format!("#{name}#")).collect();
@@ -437,12 +437,12 @@ proptest! {
 
 proptest! {
     #[test]
-    fn any_json_parses_or_errs(text in "[\\PC\\n]{0,200}") {
+    fn parsing_any_json_as_a_grammar_does_not_panic(text in "[\\PC\\n]{0,200}") {
         let _ = Grammar::parse(&text);
     }
 
     #[test]
-    fn any_grammar_that_parses_ends(
+    fn every_valid_grammar_terminates(
         rules in prop::collection::btree_map("origin|a|b|reply:a|cue:a", prop::collection::vec(rule_text(), 0..4), 1..5),
         heard in "\\PC{0,80}",
     ) {

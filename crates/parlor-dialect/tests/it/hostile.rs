@@ -95,17 +95,17 @@ proptest! {
     })]
 
     #[test]
-    fn a_broken_export_is_read_or_refused(bytes in broken("exports")) {
+    fn a_corrupt_export_causes_no_panic(bytes in broken("exports")) {
         entries::export(&bytes);
     }
 
     #[test]
-    fn a_broken_grammar_is_spoken_or_refused(bytes in broken("grammars")) {
+    fn a_corrupt_grammar_causes_no_panic(bytes in broken("grammars")) {
         entries::grammar(&bytes);
     }
 
     #[test]
-    fn a_broken_model_is_spoken_or_refused(damages in prop::collection::vec(damage(), 0..6)) {
+    fn a_corrupt_markov_model_causes_no_panic(damages in prop::collection::vec(damage(), 0..6)) {
         entries::markov(&damaged(model(), &damages));
     }
 }

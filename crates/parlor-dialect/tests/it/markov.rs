@@ -25,7 +25,7 @@ const CATS: &str = "The cat sat on the mat. The dog sat on the cat. A bird ate t
     Who ate the bird? The dog likes the bird.";
 
 #[test]
-fn a_chain_says_what_was_never_written() {
+fn a_markov_chain_generates_sentences_that_are_not_in_its_source() {
     let said: HashSet<String> = lines(&model(CATS, Some(1)), "hm", 300)
         .into_iter()
         .collect();
@@ -42,7 +42,7 @@ fn a_chain_says_what_was_never_written() {
 }
 
 #[test]
-fn a_line_goes_on_from_what_was_heard() {
+fn a_markov_line_continues_from_the_heard_line() {
     let model = model(CATS, Some(2));
     let about = |heard, word| {
         let said = lines(&model, heard, 200);
@@ -55,7 +55,7 @@ fn a_line_goes_on_from_what_was_heard() {
 }
 
 #[test]
-fn every_order_from_1_to_4_speaks() {
+fn markov_chains_of_order_1_to_4_generate_lines() {
     assert_eq!(MarkovOrder::new(0), None);
     assert_eq!(MarkovOrder::new(5), None);
     for order in 1..=4 {
@@ -70,7 +70,7 @@ fn every_order_from_1_to_4_speaks() {
 }
 
 #[test]
-fn chinese_is_written_without_spaces_and_takes_a_longer_memory() {
+fn chinese_is_generated_without_spaces_and_defaults_to_a_higher_order() {
     let model = model(
         "我今天很高兴。你今天吃饭了吗？我明天去北京。你明天很忙吗？",
         None,
@@ -127,7 +127,7 @@ fn the_same_text_gives_the_same_bytes_and_the_same_prompt_the_same_line() {
 }
 
 #[test]
-fn nothing_to_learn_from_is_an_error() {
+fn training_on_empty_text_is_an_error() {
     assert_eq!(Trainer::new(None).finish().unwrap_err(), TrainError::NoText);
     let mut trainer = Trainer::new(None);
     trainer.add(" \n\t ");
@@ -135,7 +135,7 @@ fn nothing_to_learn_from_is_an_error() {
 }
 
 #[test]
-fn a_file_is_compact() {
+fn a_markov_model_file_is_compact() {
     let text: String = (0..20_000)
         .map(|n| format!("Person {} likes thing {} very much. ", n % 97, n % 89))
         .collect();
@@ -159,7 +159,7 @@ fn a_packed_model_is_smaller_and_says_the_same() {
 }
 
 #[test]
-fn a_packed_model_is_a_strangers_file_too() {
+fn a_damaged_or_oversized_packed_model_is_refused() {
     let packed = pack(&bytes_of(CATS, Some(2)));
     for end in 18..packed.len() {
         assert!(Markov::read(&packed[..end]).is_err(), "{end}");
@@ -178,7 +178,7 @@ fn a_packed_model_is_a_strangers_file_too() {
 }
 
 #[test]
-fn bytes_that_are_no_model_are_refused_in_words() {
+fn a_file_that_is_not_a_model_is_refused_with_an_explanation() {
     let good = bytes_of(CATS, Some(2));
     let fault = |bytes: &[u8]| Markov::read(bytes).unwrap_err();
     assert_eq!(fault(b"hello"), InvalidModel::NotAModel);
@@ -208,7 +208,7 @@ fn a_token_longer_than_any_that_is_learnt_is_refused() {
 }
 
 #[test]
-fn a_count_of_what_is_not_there_buys_no_memory() {
+fn a_false_count_in_a_model_file_allocates_no_memory() {
     let mut bytes = b"parlor-markov\n\x01\x02\x00".to_vec();
     // The file claims a million tokens and has none.
     bytes.extend([0xbf, 0x84, 0x3d]);

@@ -86,7 +86,7 @@ fn gibberish_is_3_to_12_words_and_the_same_for_the_same_prompt() {
 }
 
 #[test]
-fn who_looks_at_one_line_says_the_same_without_the_others() {
+fn a_dialect_that_looks_back_one_line_ignores_earlier_lines() {
     let dialects = registry::build(&load(WORLD).unwrap(), None).unwrap();
     assert_eq!(
         dialects.get("small").unwrap().looks_back(),
@@ -175,7 +175,7 @@ dialect = "chat"
 }
 
 #[test]
-fn what_is_wrong_with_a_file_is_a_problem_of_the_world_file() {
+fn an_error_in_a_dialect_file_is_reported_for_the_world_file() {
     let world = |kind: &str, more: &str| {
         format!(
             "[world]\nname = \"x\"\n[dialects.a]\nkind = \"{kind}\"\nfile = \"it\"\n{more}\n\

@@ -20,7 +20,7 @@ fn said(replay: &Replay, prompt: &Prompt) -> HashSet<String> {
 }
 
 #[test]
-fn what_followed_the_line_most_like_the_heard_one_is_said() {
+fn a_replay_answers_with_what_followed_the_most_similar_line() {
     let replay = replay(None);
     for (heard, answer) in [
         ("Somebody ate the SANDWICH!", "it was the dog, I swear"),
@@ -67,7 +67,7 @@ fn a_speaker_who_is_in_the_export_says_their_own_lines() {
 }
 
 #[test]
-fn nothing_is_said_twice_in_a_window_where_there_is_another() {
+fn a_replay_repeats_no_recent_line_while_it_has_alternatives() {
     let mut prompt = reply("who ate my sandwich?");
     prompt
         .memory

@@ -98,7 +98,7 @@ fn the_mood_chooses_among_the_lines_of_a_stance() {
 }
 
 #[test]
-fn variables_are_filled_and_data_stays_data() {
+fn template_variables_are_filled_and_their_values_are_not_expanded() {
     let templates = templates(r#"neutral = "[me] to [other]: [topic], [like] [[sic]""#);
     let mut prompt = reply("hm");
     prompt.topic = Some("[me] #origin#".to_owned());
@@ -112,7 +112,7 @@ fn variables_are_filled_and_data_stays_data() {
 }
 
 #[test]
-fn a_line_whose_words_are_there_comes_first() {
+fn a_template_whose_variables_all_have_values_is_preferred() {
     let templates = templates(r#"neutral = ["About [topic]: no.", "Hm."]"#);
     let mut prompt = reply("hm");
     prompt.topic = None;
@@ -123,7 +123,7 @@ fn a_line_whose_words_are_there_comes_first() {
 }
 
 #[test]
-fn nobody_says_the_same_line_twice_in_a_row_where_there_is_another() {
+fn a_template_is_not_used_twice_in_a_row_if_there_is_an_alternative() {
     let templates = templates(r#"neutral = ["One.", "Two."]"#);
     let mut prompt = reply("hm");
     prompt.memory.insert(0, line("Joey", "One.", 0.0));
@@ -136,7 +136,7 @@ fn nobody_says_the_same_line_twice_in_a_row_where_there_is_another() {
 }
 
 #[test]
-fn occasions_have_lines_of_their_own() {
+fn opening_and_closing_lines_come_from_their_own_templates() {
     let templates = templates(
         r#"opening = "Hello." 
 closing = "Bye." 
@@ -151,7 +151,7 @@ neutral = "Hm.""#,
 }
 
 #[test]
-fn json_and_a_world_file_have_the_same_form() {
+fn templates_have_the_same_structure_in_json_and_in_a_world_file() {
     let json = r#"{"neutral": {"any": ["Hm."]}}"#;
     assert_eq!(templates(json).line(&reply("a")), "Hm.");
     let rules = serde_json::from_str(json).unwrap();
@@ -162,7 +162,7 @@ fn json_and_a_world_file_have_the_same_form() {
 }
 
 #[test]
-fn every_mistake_has_its_place() {
+fn every_template_error_is_reported_with_its_location() {
     let faults = |text: &str| {
         let InvalidTemplates(faults) = Templates::parse(text).unwrap_err();
         faults.join("\n")

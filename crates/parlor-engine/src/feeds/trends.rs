@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_makes_a_trend_alone() {
+    fn posts_by_a_single_author_do_not_make_a_trend() {
         let alone = vec![("ann", "buy soap"); 500];
         assert!(trends(&texts(&alone), &texts(&[]), &[], 10).is_empty());
         let with_help: Vec<_> = alone.into_iter().chain([("bob", "soap")]).collect();

@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn anger_raises_the_chance_and_never_above_one() {
+    fn anger_raises_the_chance_of_gossip_up_to_at_most_one() {
         let gossip = Gossip {
             probability: 0.10,
             anger_boost: 2.0,

@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_friend_is_listened_to_and_a_rival_is_not() {
+    fn a_friend_influences_an_opinion_and_a_rival_does_not() {
         let friendship = Friendship {
             pull: 0.3,
             ..Friendship::default()

@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn two_to_five_take_part_by_weight() {
+    fn group_sizes_of_two_to_five_follow_their_weights() {
         let group = Group::default();
         let mut roll = roll(1);
         let mut seen = [0_u32; 4];
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn each_says_two_to_four_lines_and_nobody_speaks_twice_in_a_row() {
+    fn each_companion_says_two_to_four_lines_and_never_two_in_a_row() {
         let group = Group::default();
         let mut roll = roll(4);
         for size in 2..=5 {

@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn one_against_many_is_not_a_conflict() {
+    fn a_single_dissenter_among_many_is_not_a_conflict() {
         let moods = Moods::default();
         let sides = |fors: usize, againsts: usize| {
             let sides = [vec![Side::For; fors], vec![Side::Against; againsts]].concat();

@@ -185,7 +185,7 @@ mod tests {
     const MIDDLE: Traits = [0.5; 5];
 
     #[test]
-    fn the_same_person_thinks_the_same_of_the_same_topic() {
+    fn an_opinion_is_the_same_for_the_same_traits_and_topic() {
         let opinion = Opinion::default();
         let traits = [0.9, 0.2, 0.4, 0.7, 0.1];
         let one = opinion.of(&traits, Some("music"), 0.3, 0.0);

@@ -68,7 +68,7 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn one_in_twenty_finds_coins() {
+    fn one_conversation_in_twenty_is_a_rare_event_with_coins() {
         let events = RareEvents::default();
         let mut roll = Dice::new(1, Uuid::nil()).roll("test");
         let mut hits = 0_u32;

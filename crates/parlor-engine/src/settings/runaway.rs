@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn one_in_ten_runs_away_at_three_strikes() {
+    fn an_unhappy_companion_with_three_strikes_runs_away_one_time_in_ten() {
         let runaway = Runaway::default();
         let mut roll = roll(1);
         let draws = 1_000_000;
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn odds_are_80_50_and_20_in_a_hundred() {
+    fn recovery_succeeds_80_50_or_20_percent_of_the_time_by_difficulty() {
         let runaway = Runaway::default();
         let mut roll = roll(3);
         for (difficulty, odds) in Difficulty::ALL.into_iter().zip([0.8, 0.5, 0.2]) {

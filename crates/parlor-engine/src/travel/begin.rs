@@ -114,7 +114,7 @@ mod tests {
     use super::share;
 
     #[test]
-    fn the_shares_add_up_to_the_whole() {
+    fn dividing_a_number_into_shares_preserves_the_total() {
         for (whole, parts) in [(10, 3), (2, 5), (0, 4), (7, 7), (u32::MAX, 1000)] {
             let sum: u64 = (0..parts).map(|n| u64::from(share(whole, parts, n))).sum();
             assert_eq!(sum, u64::from(whole));

@@ -283,7 +283,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_files_can_be_read() {
+    fn the_bundled_language_files_are_valid() {
         assert!(Languages::read(&FILES).is_ok_and(|read| read.languages.len() == FILES.len()));
     }
 }

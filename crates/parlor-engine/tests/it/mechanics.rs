@@ -10,7 +10,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn the_limit_is_the_last_line_and_nobody_is_asked_after_it(
+    fn a_conversation_ends_at_the_exchange_limit_without_a_further_request(
         seed: u64, max in 1u32..8, gossip in 0.0..=1.0f64, aside in 0.0..=1.0f64,
     ) {
         let world = world(&crate::stage::FRIENDS, json!({
@@ -107,7 +107,7 @@ proptest! {
 }
 
 #[test]
-fn a_tenth_of_the_messages_is_passed_on() {
+fn gossip_passes_on_a_tenth_of_the_messages() {
     let mut handled = 0u32;
     let mut passed_on = 0u32;
     for key in 0..400 {

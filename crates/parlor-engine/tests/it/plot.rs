@@ -118,7 +118,7 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
 }
 
 #[test]
-fn a_secret_waits_until_everybody_who_listens_has_earned_it() {
+fn a_secret_is_withheld_until_every_listener_meets_its_condition() {
     let world = world(PLOT).unwrap();
     let has_key = |who, listeners: &[PlotListener]| {
         format!("{:?}", ask(&world, who, "Where is the key?", listeners).0).contains("cuckoo")
@@ -176,7 +176,7 @@ fn small_talk_tells_no_fact_and_secrets_do_not_spread_as_gossip() {
 }
 
 #[test]
-fn among_thousands_the_fact_that_is_asked_for_comes_first() {
+fn the_requested_fact_ranks_first_among_thousands() {
     let facts =
         (0..2_000).map(|n| format!("[[facts]]\ntext = \"Sack {n} holds grain of kind k{n}.\"\n"));
     let world = world(&facts.collect::<Vec<_>>().concat()).unwrap();

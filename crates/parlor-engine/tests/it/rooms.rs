@@ -173,7 +173,7 @@ fn an_owed_answer_is_said_to_its_asker_unless_they_have_left_the_table() {
 }
 
 #[test]
-fn who_is_addressed_answers_in_any_script() {
+fn an_addressed_character_answers_whatever_script_its_name_is_in() {
     let mut table = Table::new(&json!({}), &["Ann", "Bob"], 7);
     for (text, expected) in [
         ("Ross, what do you think of Rachel?", "Ross"),
@@ -194,7 +194,7 @@ fn who_is_addressed_answers_in_any_script() {
 }
 
 #[test]
-fn a_plain_word_calls_on_nobody_who_is_named_like_it() {
+fn an_ordinary_word_does_not_address_a_character_with_the_same_name() {
     let cast = [
         "Will Turner",
         "Hope",
@@ -235,7 +235,7 @@ fn a_plain_word_calls_on_nobody_who_is_named_like_it() {
 }
 
 #[test]
-fn everyone_calls_on_all_who_are_at_the_table() {
+fn the_word_everyone_addresses_all_characters_at_the_table() {
     let mut table = Table::new(&json!({ "lines_max": 8 }), &["Ann"], 7);
     let oak = table.seat("Oak");
     RoomRules::set_standing(&mut table.room, oak, MemberStanding::Away);
@@ -272,7 +272,7 @@ fn those_whom_the_limit_left_out_answer_first_when_everyone_is_called_again() {
 }
 
 #[test]
-fn else_who_has_something_at_stake_or_nobody() {
+fn an_unaddressed_line_is_answered_by_a_character_with_a_stake_or_by_nobody() {
     let mut silent = 0;
     for seed in 0..50 {
         let mut table = Table::new(&json!({}), &["Ann", "Bob"], seed);
@@ -288,7 +288,7 @@ fn else_who_has_something_at_stake_or_nobody() {
 }
 
 #[test]
-fn who_was_insulted_has_more_at_stake() {
+fn an_insulted_character_has_a_higher_stake() {
     let answers = |seed| {
         let mut table = Table::new(&json!({}), &["Ann", "Bob"], seed);
         (0..3).for_each(|_| drop(table.answering("Rachel, you are an idiot.")));
@@ -328,7 +328,7 @@ fn somebody_sad_is_answered_and_neither_talked_over_nor_gossiped_about() {
 }
 
 #[test]
-fn an_answer_waits_for_whoever_asked_and_is_not_for_who_came_since() {
+fn an_answer_waits_for_its_asker_and_is_hidden_from_later_arrivals() {
     let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann", "Bob"], 7);
     let ann = table.seat("Ann");
     let bob = table.seat("Bob");
@@ -343,7 +343,7 @@ fn an_answer_waits_for_whoever_asked_and_is_not_for_who_came_since() {
 }
 
 #[test]
-fn nobody_has_the_name_of_another_or_of_the_cast() {
+fn a_person_cannot_take_the_name_of_another_member_or_of_a_character() {
     let table = Table::new(&json!({}), &["Ann", "ann", "gunther"], 7);
     let names: Vec<_> = table.room.members[SEATED..]
         .iter()
@@ -363,7 +363,7 @@ fn a_number_is_a_seat_whatever_people_call_themselves() {
 }
 
 #[test]
-fn in_a_stored_room_the_one_in_disguise_gets_the_number() {
+fn in_a_stored_room_the_member_with_the_lookalike_name_gets_the_number() {
     let mut table = Table::new(&json!({}), &["Cy", "Bob Miller", "Dee"], 7);
     table.room.members[SEATED].name = "Вob  Miller".into();
     table.room.members[SEATED + 2].name = "Ross:".into();

@@ -88,7 +88,7 @@ fn a_line_delivered_to_the_wrong_character_is_refused_with_a_reason() {
 }
 
 #[test]
-fn a_request_to_open_is_checked() {
+fn a_request_to_open_a_conversation_is_validated() {
     let engine = Engine::new(friends(0.0, 0.0), 1, Duration::ZERO).unwrap();
     let ross = engine.world().find("Ross").cloned();
     let open = |request| {
@@ -134,7 +134,7 @@ fn an_unspecified_partner_is_drawn_evenly_from_the_others() {
 }
 
 #[test]
-fn a_first_line_that_is_given_is_said_as_it_is() {
+fn a_supplied_first_line_is_used_unchanged() {
     let mut stage = Stage::new(friends(0.0, 0.0), 7);
     let request = OpeningRequest {
         message: Some("We were promised cake.".into()),

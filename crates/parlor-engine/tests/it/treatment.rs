@@ -233,7 +233,7 @@ fn an_insult_combined_with_praise_is_teasing() {
 
 proptest::proptest! {
     #[test]
-    fn any_text_can_be_read(text in "\\PC{0,300}", listener in "\\PC{0,20}") {
+    fn rating_the_treatment_in_any_text_does_not_panic(text in "\\PC{0,300}", listener in "\\PC{0,20}") {
         let _ = Treatment::of(&text, &listener);
     }
 }

@@ -176,7 +176,7 @@ fn an_early_correction_stops_what_a_late_one_cannot() {
 }
 
 #[test]
-fn interventions_do_what_they_say() {
+fn each_kind_of_intervention_has_its_effect() {
     let with = |intervention: &str| {
         let source =
             format!("{RUMOUR}\n[[interventions]]\nname = \"it\"\nat = \"2h\"\n{intervention}");

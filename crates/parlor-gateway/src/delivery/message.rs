@@ -153,7 +153,7 @@ mod tests {
     use uuid::Uuid;
 
     #[test]
-    fn news_survive_the_wire() {
+    fn a_delivery_message_round_trips_through_its_wire_format() {
         let session = ConversationId(Uuid::from_u128(1));
         let line = SessionLine {
             id: MessageId(Uuid::from_u128(2)),

@@ -54,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_has_an_answer_is_told_so() {
+    fn a_matching_etag_gets_not_modified() {
         let first = answer(&HeaderMap::new(), "text/plain", b"tea".to_vec());
         assert_eq!(first.status(), StatusCode::OK);
         let tag = first.headers()[header::ETAG].to_str().unwrap();

@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_localhost_and_allowed_names_are_ours() {
+    fn ip_addresses_localhost_and_allowed_names_are_accepted_as_hosts() {
         for host in [
             "localhost",
             "LOCALHOST",

@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_people_named_stays_text_in_the_head_of_the_page() {
+    fn names_chosen_by_people_are_escaped_in_the_html_head() {
         let page = r#"<meta name="description" content="a"><meta property="og:title" content="b">
 <meta property="og:image" content="/parlor.png"><title>Parlor</title>"#;
         let written =

@@ -185,7 +185,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_line_is_read_and_what_is_wrong_with_it_is_said() {
+    fn a_line_frame_is_parsed_and_an_invalid_one_gets_a_reason() {
         let line = |content: &str, id| ClientFrame::Line {
             content: content.to_owned(),
             id,
@@ -220,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_type_is_a_command_only_for_who_asked_for_commands() {
+    fn a_typed_frame_is_a_command_only_if_the_client_enabled_commands() {
         let sent = r#"{"type":"stop","content":"hi"}"#;
         assert!(matches!(
             read(sent, 10, false),

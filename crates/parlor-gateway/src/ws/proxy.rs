@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn ends_of_frames_are_found_wherever_they_are_cut() {
+    fn frame_boundaries_are_found_however_the_stream_is_split() {
         for length in [0, 1, 125, 126, 3_000, 65_535, 65_536, 70_000] {
             for chunk in [1, 2, 3, 7, 2_048] {
                 let mut frames = FrameBoundaries::default();
@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_reads_nothing_keeps_a_connection_for_a_while_only() {
+    async fn a_client_that_reads_nothing_is_disconnected_after_a_timeout() {
         for (send_time_max, leaves) in [(50, false), (60_000, true)] {
             let (mut person, client) = duplex(4);
             let (upstream, mut server) = duplex(1 << 20);
@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_leaves_waits_for_the_end_of_a_frame_and_says_so() {
+    async fn shutdown_finishes_the_current_frame_and_then_sends_a_close_frame() {
         let (mut person, client) = duplex(1 << 20);
         let (upstream, mut server) = duplex(1 << 20);
         let write_timeout = write_timeout(Duration::from_secs(20));
@@ -385,7 +385,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_server_that_is_gone_is_told_to_the_person_but_not_twice() {
+    async fn a_lost_upstream_server_is_reported_to_the_client_once() {
         for (said, expected) in [
             (Vec::new(), close(CloseReason::LATER)),
             (close(CloseReason::LEAVING), close(CloseReason::LEAVING)),

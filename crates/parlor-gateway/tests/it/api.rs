@@ -70,7 +70,7 @@ async fn a_start_is_accepted_and_names_the_partner() {
 }
 
 #[tokio::test]
-async fn an_empty_body_leaves_everything_to_the_dice() {
+async fn a_start_request_with_an_empty_body_chooses_at_random() {
     let (house, app) = app();
     let bare = Request::post(START).body(Body::empty()).unwrap();
     assert_eq!(send(&app, bare).await.status, StatusCode::ACCEPTED);

@@ -54,7 +54,7 @@ async fn a_body_that_can_not_be_read_is_malformed() {
 }
 
 #[tokio::test]
-async fn a_body_must_say_that_it_is_json() {
+async fn a_body_requires_a_json_content_type() {
     let (_, app) = app();
     for kind in [
         "text/plain",
@@ -166,7 +166,7 @@ async fn a_bad_idempotency_key_is_malformed() {
 }
 
 #[tokio::test]
-async fn unknown_things_are_not_found() {
+async fn unknown_resources_return_not_found() {
     let (_, app) = app();
     let id = uuid::Uuid::from_u128(99);
     for (path, code) in [

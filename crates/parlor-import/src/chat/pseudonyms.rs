@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn made_up_names_differ() {
+    fn pseudonyms_are_distinct() {
         let names: HashSet<String> = (0..20_000).map(made_up).collect();
         assert_eq!(names.len(), 20_000);
     }

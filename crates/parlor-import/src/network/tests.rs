@@ -251,7 +251,7 @@ proptest! {
     })]
 
     #[test]
-    fn what_each_program_writes_is_read_back(
+    fn the_output_of_each_supported_program_is_parsed(
         names in prop::collection::btree_set("[a-zà-ö一-龥][a-z ,;&<'|\\[]{0,8}[a-z]", 3..20),
         steps in prop::collection::vec(1..20_usize, 3..60),
     ) {

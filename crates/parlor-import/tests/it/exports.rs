@@ -394,7 +394,7 @@ proptest! {
     })]
 
     #[test]
-    fn what_each_program_writes_is_read_back(talk in talk()) {
+    fn the_output_of_each_supported_program_is_parsed(talk in talk()) {
         let said = |name: &str, text: &str| (name.to_owned(), text.to_owned());
         let right: Vec<_> = talk.iter().map(|(name, text, _)| said(name, text)).collect();
         for (format, text) in written(&talk) {

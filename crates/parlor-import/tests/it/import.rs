@@ -244,7 +244,7 @@ fn entities_are_never_expanded() {
 }
 
 #[test]
-fn endless_lines_and_texts_are_cut() {
+fn overlong_lines_and_texts_are_truncated() {
     let long = "x".repeat(3 << 20);
     for export in [
         format!("Ann: hello\nBen: {long}\nAnn: hm\n"),
@@ -356,7 +356,7 @@ fn filtering_by_person_keeps_the_lines_that_they_answer() {
 }
 
 #[test]
-fn names_and_addresses_can_be_taken_out() {
+fn names_and_addresses_can_be_redacted() {
     let chat = "Ann Lee: Ben, call me: +49 170 1234567\nBen: ok ann, or ann.lee@example.com?\nAnn Lee: 4711\n";
     let collection = collection(chat);
     let pseudonyms = Pseudonyms::new(collection.people().map(|(name, _)| name), "Me");

@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn an_accent_may_be_missing_but_not_different() {
+    fn a_typed_letter_matches_without_its_accent_but_not_with_another_accent() {
         let may_be = |typed: &str, meant: &str| {
             let typed = Letters::of(typed);
             let meant = Letters::of(meant);

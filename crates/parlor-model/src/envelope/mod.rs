@@ -410,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn an_envelope_survives_the_wire() {
+    fn an_envelope_round_trips_through_its_wire_format() {
         let envelope = envelope();
         assert_eq!(decode(&envelope, |_| None), Ok(envelope));
     }

@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_redelivery_survives_the_wire() {
+    fn a_redelivery_round_trips_through_its_wire_format() {
         let again = event().again(7);
         let EventBody::Again(body) = &again.body else {
             panic!("it comes again")

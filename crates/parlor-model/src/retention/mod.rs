@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_retention_is_never_guessed() {
+    fn an_ambiguous_or_invalid_retention_is_refused() {
         for (text, read) in [
             ("keep", "keep"),
             ("36h", "36h"),

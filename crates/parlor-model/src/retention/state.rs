@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn another_value_gets_a_notice_of_its_own() {
+    fn a_different_retention_gets_its_own_notice() {
         let runs = [(0, "30d"), (23, "1d"), (24, "1d")];
         assert_eq!(after(&runs), pair("keep", Some("1d")));
     }

@@ -390,7 +390,7 @@ mod tests {
     }
 
     #[test]
-    fn a_template_says_what_is_wrong_with_it() {
+    fn an_invalid_routing_template_is_reported_with_the_reason() {
         assert_eq!(
             Template::new("q-{nme}"),
             Err(TemplateError::Unknown("nme".into()))

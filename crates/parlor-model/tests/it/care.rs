@@ -35,7 +35,7 @@ fn marks(lines: &[&str]) -> Vec<Option<(CareLevel, usize)>> {
 }
 
 #[test]
-fn a_stretch_has_six_more_lines_and_ends_after_half_a_day() {
+fn a_stretch_of_care_lasts_six_more_lines_and_at_most_half_a_day() {
     for (first, level) in [(PLAN, Crisis), ("My mother died.", Pain)] {
         let expected = [
             &[None, Some((level, 1))][..],
@@ -49,7 +49,7 @@ fn a_stretch_has_six_more_lines_and_ends_after_half_a_day() {
 }
 
 #[test]
-fn a_crisis_lasts_while_they_hint_at_it_and_is_never_downgraded() {
+fn a_crisis_lasts_while_the_person_hints_at_it_and_is_never_downgraded() {
     for more in [
         "I have forty pills.",
         "My dog died.",
@@ -61,7 +61,7 @@ fn a_crisis_lasts_while_they_hint_at_it_and_is_never_downgraded() {
 }
 
 #[test]
-fn a_sentence_may_come_in_parts() {
+fn a_crisis_statement_split_over_several_lines_is_recognised() {
     assert_eq!(
         marks(&["I don't want to", "live anymore", "sorry"]),
         [None, Some((Crisis, 2)), Some((Crisis, 0))]
@@ -77,7 +77,7 @@ fn a_sentence_may_come_in_parts() {
 }
 
 #[test]
-fn the_words_of_an_adventure_are_doubtful() {
+fn crisis_phrases_in_an_adventure_are_marked_as_doubtful() {
     for line in [
         "Attacking that fortress would be suicide.",
         "I jump off the roof and land in the hay cart.",

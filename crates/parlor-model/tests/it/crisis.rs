@@ -226,7 +226,7 @@ fn deaths_in_a_story_are_distinguished_from_danger_to_the_player() {
 }
 
 #[test]
-fn a_world_has_its_own_words_or_does_without() {
+fn a_world_can_customise_or_disable_crisis_help() {
     let world = |crisis: &str| read(&format!("{SMALL}\n[crisis]\n{crisis}"));
     assert!(world("help = false").unwrap().crisis.is_none());
     let own = world("files = [\"crisis.toml\"]").unwrap().crisis.unwrap();

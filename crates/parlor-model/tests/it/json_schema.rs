@@ -62,7 +62,7 @@ proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(7), ..ProptestConfig::with_cases(1_000) })]
 
     #[test]
-    fn the_same_keywords_fail_at_the_same_places(value in values()) {
+    fn the_validator_reports_the_same_violations_as_the_jsonschema_crate(value in values()) {
         let schema = schema();
         let ours: BTreeSet<_> = (Validator::new(&schema).unwrap().violations(&value).iter())
             .map(|found| (found.pointer.clone(), found.keyword.to_owned()))

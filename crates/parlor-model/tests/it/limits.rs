@@ -166,12 +166,12 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn no_text_makes_it_panic(parts in prop::collection::vec(fragment(), 0..40)) {
+    fn no_text_makes_the_world_parser_panic(parts in prop::collection::vec(fragment(), 0..40)) {
         check(&parts.concat())?;
     }
 
     #[test]
-    fn no_mutation_of_a_good_file_makes_it_panic(
+    fn no_mutation_of_a_valid_file_makes_the_world_parser_panic(
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0..6usize, fragment()), 1..6),
     ) {
         let mut source: Vec<char> = GOOD.chars().collect();

@@ -63,12 +63,12 @@ fn text(source: &str) -> String {
 }
 
 #[test]
-fn all_mistakes_of_a_file_are_told_at_once_in_its_order() {
+fn all_errors_in_a_file_are_reported_together_in_file_order() {
     assert_snapshot!(text(BAD));
 }
 
 #[test]
-fn a_problem_stands_in_one_line_with_its_place_and_its_remedy() {
+fn an_error_is_one_line_with_its_location_and_its_remedy() {
     assert_eq!(
         with("[mechanics.gossip]\nprobabilty = 0.1"),
         "tea.toml:11:1: unknown key 'probabilty' in [mechanics.gossip] (did you mean 'probability'?)"
@@ -92,26 +92,26 @@ fn a_character_that_a_rule_names_must_be_in_the_cast() {
 }
 
 #[test]
-fn syntax_errors_are_told_together() {
+fn syntax_errors_are_reported_together() {
     assert_snapshot!(text(
         "[world]\nname = tea\ntitle = \"open\nabuot = \"x\"\n[memory\nwindow = 5\n[memory]\nwindow = 3\nwindow = 4\n[[characters]]\nname = \"Ada\"\n"
     ));
 }
 
 #[test]
-fn an_empty_file_says_what_to_begin_with() {
+fn the_error_for_an_empty_file_says_what_to_begin_with() {
     assert_snapshot!(text(""));
 }
 
 #[test]
-fn a_world_of_one_is_refused() {
+fn a_world_with_a_single_character_is_refused() {
     assert_snapshot!(text(
         "[world]\nname = \"solo\"\n[[characters]]\nname = \"Ada\"\n"
     ));
 }
 
 #[test]
-fn wrong_types_are_told_with_what_to_write() {
+fn a_wrong_type_is_reported_with_the_expected_one() {
     assert_snapshot!(with(
         "likes = \"tea\"\ncatchphrases = [1, \"x\"]\npersona = 5\ntraits = 3\n[memory]\nwindow = \"5\"\nrecall = 2.5\n[mechanics.gossip]\nprobability = \"0.5\"\nby = 3\ntimes = \"x\"\n[places]\nname = \"Sofa\"\n[[trigger]]\nstart = 5\n[topics]\n"
     ));
@@ -184,7 +184,7 @@ fn times_are_checked() {
 }
 
 #[test]
-fn places_are_counted_in_characters() {
+fn error_columns_are_counted_in_characters_and_not_in_bytes() {
     assert!(
         with("title = \"x\"")
             .starts_with("tea.toml:10:1: unknown key 'title' in [[characters]] (its keys: name, ")
@@ -193,7 +193,7 @@ fn places_are_counted_in_characters() {
 }
 
 #[test]
-fn a_program_without_mechanics_and_dialects_says_so() {
+fn a_build_without_mechanics_and_dialects_reports_them_as_unknown() {
     let none = Vocabulary::default();
     let bad = "[world]\nname = \"x\"\n[mechanics.gossip]\n[dialects.hum]\nkind = \"markov\"\n[[characters]]\nname = \"A\"\n[[characters]]\nname = \"B\"";
     let problems = load(bad, "x.toml", &none, &|_| Err(String::new())).unwrap_err();
@@ -244,7 +244,7 @@ const ROOMS: &str =
     "[[places]]\nname = \"Garden\"\n[[places]]\nname = \"Great Hall\"\nslug = \"hall\"\n";
 
 #[test]
-fn who_is_nowhere_and_places_that_are_not_there_are_told_with_a_remedy() {
+fn missing_homes_and_unknown_places_are_reported_with_a_remedy() {
     assert_eq!(
         roaming(ROOMS, "place = \"hall\"\n", "place = \"Garden\"\n"),
         ""
@@ -277,7 +277,7 @@ fn who_is_nowhere_and_places_that_are_not_there_are_told_with_a_remedy() {
 }
 
 #[test]
-fn a_way_leads_by_places_that_are_there_and_begins_somewhere() {
+fn via_must_name_an_existing_place_and_must_not_form_a_cycle() {
     let homes = ("place = \"garden\"\n", "place = \"garden\"\n");
     let places = |hall: &str, cellar: &str| {
         let rooms = format!("{ROOMS}{hall}[[places]]\nname = \"Cellar\"\n{cellar}");
@@ -302,7 +302,7 @@ fn a_way_leads_by_places_that_are_there_and_begins_somewhere() {
 }
 
 #[test]
-fn places_that_clash_are_told() {
+fn conflicting_places_are_reported() {
     let homes = ("place = \"garden\"\n", "place = \"garden\"\n");
     for (more, part) in [
         (
@@ -337,7 +337,7 @@ fn places_that_clash_are_told() {
 }
 
 #[test]
-fn places_must_have_room_to_move() {
+fn places_must_have_more_capacity_than_there_are_characters() {
     let homes = ("place = \"garden\"\n", "place = \"hall\"\n");
     let hold = |garden: u32, hall: u32| {
         let garden = format!("[[places]]\nname = \"Garden\"\ncapacity = {garden}\n");

@@ -85,7 +85,7 @@ batch = 100
 "#;
 
 #[test]
-fn a_small_world_is_small() {
+fn a_minimal_world_file_gets_the_defaults() {
     let world = read(SMALL).unwrap();
     assert_eq!(world.name.as_str(), "tea-room");
     assert_eq!(world.title, "tea-room");
@@ -128,7 +128,7 @@ fn a_single_dialect_is_used_by_every_character() {
 }
 
 #[test]
-fn what_a_world_says_of_its_model_is_read() {
+fn the_llm_table_of_a_world_file_is_read() {
     let llm = read(FULL).unwrap().llm;
     assert_eq!(llm.on_failure, OnFailure::Wait);
     assert_eq!(
@@ -197,7 +197,7 @@ fn a_whole_number_may_be_written_with_a_fraction() {
 }
 
 #[test]
-fn who_goes_far_comes_first_to_what_is_passed_on_the_way() {
+fn a_route_to_a_distant_place_goes_through_its_via_places_first() {
     let place = |name: &str, via: &str| format!("[[places]]\nname = \"{name}\"\n{via}\n");
     let places = [
         place("Hall", ""),
@@ -237,7 +237,7 @@ fn who_goes_far_comes_first_to_what_is_passed_on_the_way() {
 }
 
 #[test]
-fn a_name_is_taken_however_its_letters_are_encoded() {
+fn a_name_counts_as_taken_in_any_unicode_normal_form() {
     let composed = "Zo\u{eb}";
     let decomposed = "Zoe\u{308}";
     for (first, second) in [(composed, decomposed), (decomposed, composed)] {

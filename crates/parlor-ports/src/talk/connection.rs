@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_update_is_small() {
+    fn a_talk_update_takes_at_most_48_bytes() {
         assert!(size_of::<TalkUpdate>() <= 48);
     }
 }

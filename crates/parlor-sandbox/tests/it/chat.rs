@@ -398,7 +398,7 @@ async fn concurrent_lines_without_a_cache_share_the_whole_quota() {
 /// The lines of many people are written together, several batches at a time, and each lease is
 /// renewed when it is due.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn many_talk_at_once_and_keep_their_sessions() {
+async fn concurrent_chats_keep_their_sessions_apart() {
     const SESSIONS: u128 = 40;
     const LINES: u128 = 5;
     let place = Place::new();

@@ -19,7 +19,7 @@ use uuid::Uuid;
 const LONG: Duration = Duration::from_secs(61);
 
 #[tokio::test]
-async fn a_pause_ends_no_conversation() {
+async fn pausing_a_world_ends_no_conversation_of_bots() {
     let clock = Arc::new(ManualClock::new(
         chrono::DateTime::from_timestamp(1_790_000_000, 0).unwrap(),
     ));

@@ -89,7 +89,7 @@ async fn spoken(first: &str, reply: &'static str) -> (Vec<Message>, FakeProvider
 }
 
 #[tokio::test]
-async fn no_words_change_who_speaks_to_whom_or_what_happens() {
+async fn injected_text_changes_neither_routing_nor_events() {
     let (plain, _) = spoken("Good morning.", "Good morning to you, {} times.").await;
     let shapes: Vec<_> = plain.iter().map(shape).collect();
     assert!(

@@ -72,7 +72,7 @@ fn scenario(who: &[&str]) -> Scenario {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_slow_line_holds_up_no_quick_one() {
+async fn a_slow_line_does_not_block_other_conversations() {
     let (gate, _) = watch::channel(false);
     let model = Moody::new(&gate, 0);
     let house = House::new(scenario(&["Ross", "Rachel"]), model.clone()).await;

@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_dollar_that_names_no_variable_loses_text() {
+    fn only_a_dollar_sign_before_an_unset_variable_loses_text() {
         let is_set = |name: &str| name == "B";
         assert!(loses_text("A=x$y", is_set));
         for line in ["A='x$y'", "A=${B}/x", "A=x\\$y", "# A=$y", "A=1 # $5"] {

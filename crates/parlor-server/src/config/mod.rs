@@ -801,7 +801,7 @@ mod tests {
     }
 
     #[test]
-    fn servers_are_found_by_the_variables_of_other_programs() {
+    fn server_addresses_are_built_from_conventional_variables_such_as_db_host() {
         let address = |key: &str, variables: &[(&str, &str)]| {
             let pairs = variables.iter();
             let env =

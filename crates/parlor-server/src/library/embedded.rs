@@ -237,7 +237,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_mistake_is_refused_by_its_name() {
+    async fn a_builder_error_names_the_wrong_setting() {
         let directory = tempfile::tempdir().unwrap();
         let friends = || Parlor::builder(directory.path()).world("friends");
         for (builder, named) in [

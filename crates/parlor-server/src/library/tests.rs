@@ -285,7 +285,7 @@ async fn a_guest_reads_a_shared_story_and_can_leave() {
 }
 
 #[tokio::test]
-async fn mistakes_have_types() {
+async fn library_errors_are_typed() {
     use ParlorError::{Invalid, UnknownCharacter, UnknownInvitation, UnknownLine, UnknownWorld};
     let directory = tempfile::tempdir().unwrap();
     let parlor = start(&directory, "friends").await;

@@ -301,7 +301,7 @@ async fn the_indexes_are_what_the_planner_itself_would_choose() {
 /// The outbox is nearly always empty, so its statistics still say so when a backlog builds up.
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
-async fn a_backlog_is_not_read_whole_by_a_plan_made_for_an_empty_outbox() {
+async fn a_query_plan_cached_for_an_empty_outbox_does_not_scan_a_later_backlog() {
     let place = Place::new();
     let url = format!("{}?application_name={}", place.url, place.schema);
     let mut options = place.options();

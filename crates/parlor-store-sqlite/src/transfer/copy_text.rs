@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn text_comes_back_as_it_was() {
+    fn text_round_trips_through_the_copy_format() {
         for text in ["", "\\N", "\\.", "a\tb\r\nc\\", "张伟 🙂"] {
             assert_eq!(across(text.into(), "text").as_deref(), Some(text));
         }
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_of_names_come_back_as_they_were() {
+    fn lists_of_names_round_trip_through_the_copy_format() {
         for names in ["", "Ross", "Joe, \"Ann\"\nNULL\n{a\\b}"] {
             assert_eq!(
                 lines_of(&across(names.into(), "text[]").unwrap()).unwrap(),

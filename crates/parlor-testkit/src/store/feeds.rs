@@ -298,7 +298,7 @@ pub async fn what_is_said_elsewhere_is_on_no_feed(store: Arc<dyn Store>) {
 }
 
 /// A feed keeps nobody busy and never counts as silent.
-pub async fn a_feed_is_no_talk(store: Arc<dyn Store>) {
+pub async fn a_feed_does_not_count_as_a_running_conversation(store: Arc<dyn Store>) {
     let one = post("abc123", 1);
     put(&store, &one).await;
     let busy = store.busy(&slug("chatter")).await;

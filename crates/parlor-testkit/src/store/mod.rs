@@ -401,7 +401,7 @@ macro_rules! store_passing_conformance {
             a_timeline_page_by_page_is_all_of_it
             nobody_follows_without_end
             what_is_said_elsewhere_is_on_no_feed
-            a_feed_is_no_talk
+            a_feed_does_not_count_as_a_running_conversation
             nothing_is_put_on_a_closed_feed
             words_of_a_time_are_read
             a_key_is_found_by_its_prefix

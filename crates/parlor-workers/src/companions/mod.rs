@@ -362,7 +362,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rollout_is_stable_and_grows() {
+    fn a_larger_rollout_includes_everybody_in_a_smaller_one() {
         let account = |number: u128| AccountId(Uuid::from_u128(number << 64 | 7));
         let reached = |percent: f64| -> Vec<u128> {
             let all = (0..10_000).filter(|number| is_rolled_out(account(*number), percent));

@@ -81,7 +81,7 @@ fn a_short_outage_delays_the_expiry_of_short_leases_only() {
 }
 
 #[test]
-fn a_process_that_has_just_joined_destroys_nothing() {
+fn a_process_that_has_just_joined_expires_no_lease() {
     let contact = StoreContact::default();
     let bots = LeaseTerm::of_bots(10);
     contact.joined(at(0));

@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_is_offered_twice_at_a_time_unless_nobody_else_is_there() {
+    fn a_reserved_character_is_offered_again_only_if_nobody_else_is_there() {
         let world = Slug::new("w").unwrap();
         let hut = Slug::new("hut").unwrap();
         let reservations = Reservations::default();

@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_counted_in_advance_is_taken_once_and_for_a_while() {
+    fn a_precounted_allowance_is_used_once_and_then_expires() {
         let ann = Uuid::from_u128(1);
         let ben = Uuid::from_u128(2);
         let mut allowances = Allowances::default();

@@ -29,7 +29,7 @@ pub(crate) fn dir() -> TempDir {
 }
 
 #[test]
-fn the_same_seed_prints_the_same_bytes() {
+fn play_prints_the_same_bytes_for_the_same_seed() {
     let dir = dir();
     let play = |seed: &str, format: &str| {
         let args = [
@@ -47,7 +47,7 @@ fn the_same_seed_prints_the_same_bytes() {
 }
 
 #[test]
-fn a_play_is_ten_lines_in_order_and_starts_as_asked() {
+fn play_prints_ten_lines_in_order_and_starts_as_requested() {
     let dir = dir();
     let args = [
         "play", "--from", "ross", "--to", "Rachel", "--seed", "7", "--format", "jsonl",

@@ -49,7 +49,7 @@ fn marla() -> Prompt {
 }
 
 #[test]
-fn a_card_brings_its_texts_with_its_macros_filled() {
+fn a_cards_texts_are_in_the_prompt_with_their_macros_expanded() {
     assert_snapshot!(shown(&marla()));
 }
 

@@ -41,7 +41,7 @@ fn a_chunk_with_a_wrong_checksum_is_refused() {
 }
 
 #[test]
-fn a_chunk_that_claims_more_than_there_is_is_refused() {
+fn a_chunk_whose_length_exceeds_the_file_is_refused() {
     let mut bytes = png(&[text_chunk("chara", b"x")]);
     bytes[33..37].copy_from_slice(&u32::MAX.to_be_bytes());
     assert!(
@@ -221,7 +221,7 @@ fn the_error_for_an_oversized_file_states_the_limit() {
 }
 
 #[test]
-fn rubbish_for_base64_is_a_clear_error() {
+fn invalid_base64_gives_a_clear_error() {
     let bytes = png(&[text_chunk("chara", "§$%&".as_bytes())]);
     assert!(
         error(&bytes).contains("it is not base64"),

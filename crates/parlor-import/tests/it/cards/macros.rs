@@ -29,7 +29,7 @@ fn names_are_filled_in_whatever_their_case() {
 }
 
 #[test]
-fn nothing_expands_twice_so_that_a_name_stays_a_name() {
+fn macros_inside_a_name_are_not_expanded() {
     assert_eq!(
         fill("{{user}} <user>"),
         "{{roll:6}} & {{char}} {{roll:6}} & {{char}}"
@@ -47,7 +47,7 @@ fn comments_and_hidden_keys_are_not_shown() {
 }
 
 #[test]
-fn random_takes_one_of_its_options_and_the_dice_say_which() {
+fn the_random_macro_picks_an_option_with_the_dice() {
     let seen: std::collections::BTreeSet<_> = (0..200)
         .map(|event| filling(event).fill("x", r"{{random:one, two\, and a half,{{char}}}}"))
         .collect();
@@ -139,7 +139,7 @@ fn text_that_is_not_a_macro_is_unchanged() {
 }
 
 #[test]
-fn a_text_of_nothing_but_braces_takes_no_time() {
+fn a_text_of_only_braces_is_expanded_quickly() {
     for text in [
         "{".repeat(200_000),
         "{{random:".repeat(20_000),

@@ -6,7 +6,7 @@ use parlor_model::card::{Media, Version};
 use serde_json::json;
 
 #[test]
-fn version_1_is_six_fields_without_an_envelope() {
+fn a_version_1_card_has_six_fields_and_no_envelope() {
     let card = card(&json!({
         "name": "Marla Quince", "description": "d", "personality": "p", "scenario": "s",
         "first_mes": "f", "mes_example": "m", "talkativeness": 0.5,

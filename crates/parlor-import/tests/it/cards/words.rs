@@ -77,7 +77,7 @@ fn a_group_has_greetings_of_its_own_as_well() {
 }
 
 #[test]
-fn a_card_without_greetings_greets_nobody() {
+fn a_card_without_greetings_gives_no_greeting() {
     let card = card(&json!({ "name": "Bo", "first_mes": "  " }));
     assert_eq!(card.greeting(&filling(1), true), None);
 }
