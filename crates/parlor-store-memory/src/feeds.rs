@@ -1,7 +1,7 @@
 //! The latest public posts. Follows are stored in the database.
 
+use super::conversations::SharedLine;
 use super::read::{cursor, position};
-use super::talks::SharedLine;
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
 use parlor_model::feed::{NewPost, Post, PostKind};
@@ -90,7 +90,10 @@ impl EphemeralStore {
             if state.feeds.by_id.contains_key(&post.message.id) {
                 return PostResult::Duplicate;
             }
-            let feed = state.talks.get(post.feed.id).map(|talk| &talk.conversation);
+            let feed = state
+                .conversations
+                .get(post.feed.id)
+                .map(|entry| &entry.conversation);
             if feed.is_some_and(|feed| !feed.is_active()) {
                 return PostResult::Closed;
             }
@@ -98,7 +101,7 @@ impl EphemeralStore {
                 state.write(&step, now);
             }
             state.add_post(post);
-            state.talks.make_room();
+            state.conversations.make_room();
             PostResult::Posted
         })
     }
@@ -188,13 +191,13 @@ impl EphemeralStore {
 impl EphemeralState {
     /// Remembers a post whose message was just written.
     fn add_post(&mut self, post: NewPost) {
-        let Some(talk) = self.talks.get(post.feed.id) else {
+        let Some(entry) = self.conversations.get(post.feed.id) else {
             return;
         };
-        let Some(said) = talk.lines.back().cloned() else {
+        let Some(said) = entry.lines.back().cloned() else {
             return;
         };
-        let world = talk.world;
+        let world = entry.world;
         self.feeds.add_post(EphemeralPost {
             said,
             world,

@@ -4,16 +4,16 @@
 //!
 //! Everything here is bounded: closed conversations are evicted first, then the oldest open ones.
 
+mod conversations;
 mod feeds;
 mod log;
 mod outbox;
 mod read;
-mod talks;
 
+use self::conversations::{EphemeralConversations, LinePlacement};
 use self::feeds::EphemeralPosts;
 use self::log::ChangeLog;
 use self::outbox::Outbox;
-use self::talks::{EphemeralConversations, LinePlacement};
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
 use parlor_model::world::Pace;
@@ -45,7 +45,7 @@ struct WorldSettings {
 struct EphemeralState {
     /// There are few worlds, and they are never evicted.
     worlds: Vec<WorldSettings>,
-    talks: EphemeralConversations,
+    conversations: EphemeralConversations,
     log: ChangeLog,
     outbox: Outbox,
     feeds: EphemeralPosts,
@@ -94,7 +94,7 @@ impl EphemeralStore {
                     state.write(step, now)
                 });
             }
-            state.talks.make_room();
+            state.conversations.make_room();
             Ok(outcomes)
         })
     }
@@ -106,7 +106,7 @@ impl EphemeralStore {
     ) -> Option<Conversation> {
         self.change(|state| {
             state.close(id, now);
-            Some((*state.talks.get(id)?.conversation).clone())
+            Some((*state.conversations.get(id)?.conversation).clone())
         })
     }
 
@@ -160,7 +160,7 @@ impl EphemeralState {
             }
             for new in &step.messages {
                 let id = new.message.conversation_id;
-                if !opened.contains(&id) && self.talks.get(id).is_none() {
+                if !opened.contains(&id) && self.conversations.get(id).is_none() {
                     return Err(PortError::terminal(
                         "can't commit",
                         format!(
@@ -197,7 +197,7 @@ impl EphemeralState {
                 Guard::Aside { conversation, .. } if conversation == id => LinePlacement::Numbered,
                 _ => LinePlacement::Once,
             };
-            if let Some((world, said)) = self.talks.say(new, placement, self.log.next()) {
+            if let Some((world, said)) = self.conversations.say(new, placement, self.log.next()) {
                 self.log.said(world, said);
             }
         }
@@ -208,8 +208,8 @@ impl EphemeralState {
             ..
         } = step.guard
         {
-            if let Some(talk) = self.talks.get_mut(conversation) {
-                Arc::make_mut(&mut talk.conversation).exchanges += 1;
+            if let Some(entry) = self.conversations.get_mut(conversation) {
+                Arc::make_mut(&mut entry.conversation).exchanges += 1;
             }
             ended.extend(close_at.map(|at| (conversation, at)));
         }
@@ -225,20 +225,29 @@ impl EphemeralState {
     }
 
     fn guard_holds(&self, step: &Effects) -> bool {
-        let active = |id| self.talks.get(id).filter(|t| t.conversation.is_active());
+        let active = |id| {
+            self.conversations
+                .get(id)
+                .filter(|t| t.conversation.is_active())
+        };
         match step.guard {
             Guard::None => true,
-            Guard::Open => step.opened.iter().all(|c| self.talks.get(c.id).is_none()),
+            Guard::Open => step
+                .opened
+                .iter()
+                .all(|c| self.conversations.get(c.id).is_none()),
             Guard::Advance {
                 conversation,
                 exchanges,
                 ..
-            } => active(conversation).is_some_and(|talk| talk.conversation.exchanges == exchanges),
+            } => {
+                active(conversation).is_some_and(|entry| entry.conversation.exchanges == exchanges)
+            }
             Guard::Aside { conversation, late } => {
                 let is_again = |id| step.messages.iter().any(|new| new.message.id == id);
-                self.talks.get(conversation).is_some_and(|talk| {
-                    (late || talk.conversation.is_active())
-                        && !talk.lines.iter().any(|line| is_again(line.message.id))
+                self.conversations.get(conversation).is_some_and(|entry| {
+                    (late || entry.conversation.is_active())
+                        && !entry.lines.iter().any(|line| is_again(line.message.id))
                 })
             }
             Guard::Travel { .. } => false,
@@ -247,17 +256,17 @@ impl EphemeralState {
 
     /// Returns false if the conversation already exists.
     fn open(&mut self, conversation: Conversation) -> bool {
-        if self.talks.get(conversation.id).is_some() {
+        if self.conversations.get(conversation.id).is_some() {
             return false;
         }
         let world = self.world(&conversation.world);
         let seq = self.log.opened(world, &conversation);
-        self.talks.open(world, conversation, seq);
+        self.conversations.open(world, conversation, seq);
         true
     }
 
     fn close(&mut self, id: ConversationId, at: DateTime<Utc>) {
-        if let Some((world, closed)) = self.talks.close(id, at) {
+        if let Some((world, closed)) = self.conversations.close(id, at) {
             self.log.happened(world, Happening::Closed(closed));
         }
     }

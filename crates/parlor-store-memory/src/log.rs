@@ -1,7 +1,7 @@
 //! The most recent part of the log of changes.
 
 use super::WorldId;
-use super::talks::SharedLine;
+use super::conversations::SharedLine;
 use parlor_model::{Conversation, ConversationStatus};
 use parlor_ports::store::Happening;
 use std::collections::VecDeque;

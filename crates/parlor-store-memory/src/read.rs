@@ -1,7 +1,7 @@
 //! Read queries on the ephemeral store.
 
+use super::conversations::{EphemeralConversation, SharedLine};
 use super::log::{LogEntry, LogEvent};
-use super::talks::{EphemeralConversation, SharedLine};
 use super::{EphemeralState, EphemeralStore, WorldId};
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashMapExt};
@@ -28,7 +28,10 @@ impl EphemeralStore {
 
     pub fn conversation(&self, id: ConversationId) -> Option<Conversation> {
         let state = self.state.lock();
-        state.talks.get(id).map(|talk| (*talk.conversation).clone())
+        state
+            .conversations
+            .get(id)
+            .map(|entry| (*entry.conversation).clone())
     }
 
     pub fn conversations(
@@ -47,15 +50,20 @@ impl EphemeralStore {
             .as_ref()
             .map(|_| CONVERSATIONS_SEARCHED as usize);
 
-        for (n, talk) in state.talks.before(position(after)).rev().enumerate() {
+        for (n, entry) in state
+            .conversations
+            .before(position(after))
+            .rev()
+            .enumerate()
+        {
             let full = page.items.len() == limit;
-            if Some(n) == searched || (full && wanted(&talk.conversation, filter)) {
+            if Some(n) == searched || (full && wanted(&entry.conversation, filter)) {
                 page.next = (limit > 0).then_some(cursor(last));
                 break;
             }
-            last = talk.seq;
-            if !full && wanted(&talk.conversation, filter) {
-                page.items.push((*talk.conversation).clone());
+            last = entry.seq;
+            if !full && wanted(&entry.conversation, filter) {
+                page.items.push((*entry.conversation).clone());
             }
         }
         page
@@ -68,11 +76,11 @@ impl EphemeralStore {
         limit: u32,
     ) -> Page<Message> {
         let state = self.state.lock();
-        let Some(talk) = state.talks.get(conversation) else {
+        let Some(entry) = state.conversations.get(conversation) else {
             return Page::empty();
         };
-        let start = talk.position(after);
-        page(talk.said().filter(|said| said.seq > start), limit)
+        let start = entry.position(after);
+        page(entry.said().filter(|said| said.seq > start), limit)
     }
 
     pub fn world_messages(&self, world: &Slug, after: Option<Cursor>, limit: u32) -> Page<Message> {
@@ -116,8 +124,8 @@ impl EphemeralStore {
     pub fn busy(&self, world: &Slug) -> HashMap<Name, u32> {
         let state = self.state.lock();
         let mut busy = HashMap::new();
-        for talk in state.talking(world) {
-            for name in &talk.conversation.participants {
+        for entry in state.talking(world) {
+            for name in &entry.conversation.participants {
                 match busy.get_mut(name) {
                     Some(count) => *count += 1,
                     None => _ = busy.insert(name.clone(), 1),
@@ -130,12 +138,12 @@ impl EphemeralStore {
     /// See [`parlor_ports::directory::BotActivity::silent`].
     pub fn silent(&self, world: &Slug, before: DateTime<Utc>, limit: u32) -> Vec<ConversationId> {
         let state = self.state.lock();
-        let silent = state.talking(world).filter(|talk| {
-            let latest = talk.lines.back();
-            talk.conversation.created_at < before
+        let silent = state.talking(world).filter(|entry| {
+            let latest = entry.lines.back();
+            entry.conversation.created_at < before
                 && latest.is_none_or(|said| said.message.created_at < before)
         });
-        let ids = silent.map(|talk| talk.conversation.id);
+        let ids = silent.map(|entry| entry.conversation.id);
         ids.take(limit as usize).collect()
     }
 
@@ -148,14 +156,14 @@ impl EphemeralStore {
         let state = self.state.lock();
         let wanted = |said: &&SharedLine| said.message.id == id;
         let said = match within {
-            Some(within) => state.talks.get(within)?.said().find(wanted),
+            Some(within) => state.conversations.get(within)?.said().find(wanted),
             None => {
                 let newest = state.log.before(u64::MAX).rev().filter_map(LogEntry::said);
                 newest.take(NEWEST_SEARCHED as usize).find(wanted)
             }
         }?;
-        let talk = state.talks.get(said.message.conversation_id);
-        let next = talk.and_then(|talk| talk.answer_to(said.seq));
+        let entry = state.conversations.get(said.message.conversation_id);
+        let next = entry.and_then(|entry| entry.answer_to(said.seq));
         Some(InspectionResult {
             message: (*said.message).clone(),
             audience: said.audience.to_vec(),
@@ -172,12 +180,12 @@ impl EphemeralStore {
         let state = self.state.lock();
         let mut tally = StoreCounts::default();
 
-        let own = |talk: &&EphemeralConversation| {
-            let conversation = &talk.conversation;
+        let own = |entry: &&EphemeralConversation| {
+            let conversation = &entry.conversation;
             conversation.kind != ConversationKind::Feed && worlds.contains(&conversation.world)
         };
-        for talk in state.talks.all().filter(own) {
-            tally.active += u32::from(talk.conversation.is_active());
+        for entry in state.conversations.all().filter(own) {
+            tally.active += u32::from(entry.conversation.is_active());
             tally.conversations += 1;
             if tally.conversations == COUNTED_MAX {
                 break;
@@ -189,9 +197,9 @@ impl EphemeralStore {
 
 impl EphemeralState {
     fn scene(&self, request: &SceneRequest) -> Option<SceneRecord> {
-        let talk = self.talks.get(request.conversation)?;
-        let settings = &self.worlds[talk.world];
-        let lines = &talk.lines;
+        let entry = self.conversations.get(request.conversation)?;
+        let settings = &self.worlds[entry.world];
+        let lines = &entry.lines;
         let about = request
             .message
             .and_then(|id| lines.iter().rposition(|l| l.message.id == id));
@@ -204,7 +212,7 @@ impl EphemeralState {
         memory.reverse();
 
         Some(SceneRecord {
-            conversation: Arc::clone(&talk.conversation),
+            conversation: Arc::clone(&entry.conversation),
             message: about.map(|position| Arc::clone(&lines[position].message)),
             memory,
             recalled: Vec::new(),
@@ -216,9 +224,9 @@ impl EphemeralState {
     /// Active conversations, excluding feeds: a feed keeps nobody busy and never counts as silent.
     fn talking(&self, world: &Slug) -> impl Iterator<Item = &EphemeralConversation> {
         let world = self.find_world(world);
-        self.talks.all().filter(move |talk| {
-            let conversation = &talk.conversation;
-            Some(talk.world) == world
+        self.conversations.all().filter(move |entry| {
+            let conversation = &entry.conversation;
+            Some(entry.world) == world
                 && conversation.is_active()
                 && conversation.kind != ConversationKind::Feed
         })

@@ -101,7 +101,10 @@ impl Board {
             tab: self.tab,
             named: people.clone(),
             with: self.with.clone(),
-            followed: self.transcript.as_ref().map(|open| open.talk.id.clone()),
+            followed: self
+                .transcript
+                .as_ref()
+                .map(|open| open.conversation.id.clone()),
         }
     }
 
@@ -130,19 +133,19 @@ impl Board {
                 self.away = None;
                 self.figures(*figures, now);
             }
-            ServerUpdate::Said(talk, lines) => {
+            ServerUpdate::Said(conversation, lines) => {
                 let held = self.is_held();
-                if let Some(transcript) = self.transcript_of(&talk) {
+                if let Some(transcript) = self.transcript_of(&conversation) {
                     transcript.hear(lines, held);
                 }
             }
-            ServerUpdate::Over(talk) => {
-                if let Some(transcript) = self.transcript_of(&talk) {
+            ServerUpdate::Over(conversation) => {
+                if let Some(transcript) = self.transcript_of(&conversation) {
                     transcript.over = true;
                 }
             }
-            ServerUpdate::Interrupted(talk, why) => {
-                if let Some(transcript) = self.transcript_of(&talk) {
+            ServerUpdate::Interrupted(conversation, why) => {
+                if let Some(transcript) = self.transcript_of(&conversation) {
                     transcript.interruption = Some(why);
                 }
             }
@@ -154,8 +157,10 @@ impl Board {
     }
 
     /// The transcript, unless the user has left this conversation meanwhile.
-    fn transcript_of(&mut self, talk: &str) -> Option<&mut LiveTranscript> {
-        self.transcript.as_mut().filter(|open| open.talk.id == talk)
+    fn transcript_of(&mut self, conversation: &str) -> Option<&mut LiveTranscript> {
+        self.transcript
+            .as_mut()
+            .filter(|open| open.conversation.id == conversation)
     }
 
     fn figures(&mut self, figures: WorldSnapshot, now: DateTime<Utc>) {
@@ -182,7 +187,7 @@ impl Board {
         let figures = &mut latest.figures;
         figures.inboxes = figures.inboxes.take().or(before.inboxes);
         figures.people = figures.people.take().or(before.people);
-        figures.talks = figures.talks.take().or(before.talks);
+        figures.conversations = figures.conversations.take().or(before.conversations);
         figures.roles = figures.roles.take().or(before.roles);
         latest.at = now;
     }
@@ -253,7 +258,7 @@ impl Board {
             KeyCode::Char('w') => self.next_world(),
             KeyCode::Enter => self.open(),
             KeyCode::Esc if !self.view().filter.is_empty() => self.view_mut().filter.clear(),
-            KeyCode::Esc if self.tab == Tab::Talks => self.with = None,
+            KeyCode::Esc if self.tab == Tab::Conversations => self.with = None,
             _ => {}
         }
     }
@@ -329,19 +334,23 @@ impl Board {
         };
         let key = row.key.clone();
         match self.tab {
-            Tab::Talks => {
-                let Some(Ok(list)) = &self.shown().figures.talks else {
+            Tab::Conversations => {
+                let Some(Ok(list)) = &self.shown().figures.conversations else {
                     return;
                 };
-                let talk = list.items.iter().find(|talk| talk.id == key).cloned();
-                self.transcript = talk.map(LiveTranscript::new);
+                let conversation = list
+                    .items
+                    .iter()
+                    .find(|conversation| conversation.id == key)
+                    .cloned();
+                self.transcript = conversation.map(LiveTranscript::new);
             }
             Tab::People => {
                 self.with = Some(key);
-                self.views[Tab::Talks as usize] = PaneView::default();
-                self.latest.figures.talks = None;
+                self.views[Tab::Conversations as usize] = PaneView::default();
+                self.latest.figures.conversations = None;
                 self.held = None;
-                self.tab = Tab::Talks;
+                self.tab = Tab::Conversations;
             }
             Tab::Inboxes | Tab::Roles => {}
         }

@@ -129,7 +129,7 @@ impl ApiClient {
             let why = "people sign in to this world; only its roles are shown here".to_owned();
             figures.inboxes = Some(Err(why.clone()));
             figures.people = Some(Err(why.clone()));
-            figures.talks = Some(Err(why));
+            figures.conversations = Some(Err(why));
             figures.world = world;
             return Ok(figures);
         }
@@ -139,14 +139,14 @@ impl ApiClient {
         // Inbox depths are recorded even while another pane is shown.
         let inboxes = self.list("api/bus/inboxes", &of_world, rows_max(board, Tab::Inboxes));
         figures.inboxes = answer(inboxes.await)?;
-        figures.talks = answer(self.talks(&world, board.with.as_deref()).await)?;
+        figures.conversations = answer(self.conversations(&world, board.with.as_deref()).await)?;
         figures.people = answer(self.people(&world, board, &figures).await)?;
         figures.world = world;
         Ok(figures)
     }
 
     /// Lists conversations: first the active ones, which are counted, then the latest closed ones.
-    async fn talks(
+    async fn conversations(
         &self,
         world: &WorldRow,
         with: Option<&str>,
@@ -157,15 +157,17 @@ impl ApiClient {
             query.extend(with.map(|name| ("participant", name)));
             query
         };
-        let mut talks: PaneRows<ConversationRow> =
+        let mut conversations: PaneRows<ConversationRow> =
             self.list(&path, &query("ACTIVE"), PAGE_SIZE).await?;
         // A feed never ends, and is not a conversation between anyone.
-        talks.items.retain(|talk| talk.kind != "feed");
-        talks.count = talks.items.len();
+        conversations
+            .items
+            .retain(|conversation| conversation.kind != "feed");
+        conversations.count = conversations.items.len();
         let over: PaneRows<ConversationRow> =
             self.list(&path, &query("CLOSED"), CLOSED_MAX).await?;
-        talks.items.extend(over.items);
-        Ok(talks)
+        conversations.items.extend(over.items);
+        Ok(conversations)
     }
 
     /// Lists the residents of a world: the bots in its directory, or else its cast.
@@ -182,7 +184,7 @@ impl ApiClient {
                 &world.name,
                 characters.items,
                 items(&figures.inboxes),
-                items(&figures.talks),
+                items(&figures.conversations),
                 items(&figures.roles),
             );
             return Ok(PaneRows {
@@ -213,19 +215,19 @@ impl ApiClient {
         updates: &mpsc::Sender<ServerUpdate>,
     ) {
         loop {
-            let talk = queries.borrow_and_update().followed.clone();
-            let switched = queries.wait_for(|query| query.followed != talk);
+            let conversation = queries.borrow_and_update().followed.clone();
+            let switched = queries.wait_for(|query| query.followed != conversation);
             let listening = async {
-                let Some(talk) = &talk else {
+                let Some(conversation) = &conversation else {
                     return std::future::pending().await;
                 };
                 // After a disconnection, the lines said in the meantime are fetched.
                 while let Err(RequestError::Away(why) | RequestError::Refused(why)) =
-                    self.listen(talk, updates).await
+                    self.listen(conversation, updates).await
                 {
                     // If the receiver is gone the user has quit, and this task ends too.
                     let _ = updates
-                        .send(ServerUpdate::Interrupted(talk.clone(), why))
+                        .send(ServerUpdate::Interrupted(conversation.clone(), why))
                         .await;
                     tokio::time::sleep(EVERY).await;
                 }
@@ -242,13 +244,17 @@ impl ApiClient {
     async fn listen(&self, id: &str, updates: &mpsc::Sender<ServerUpdate>) -> RequestResult<()> {
         // Subscribe first, then fetch the earlier lines, so that none is missed in between.
         let stream = self.get("api/events", &[("conversation", id)]).await?;
-        let talk: ConversationRow = self.ask(&format!("api/conversations/{id}"), &[]).await?;
-        let after = talk.exchanges.saturating_sub(EARLIER_LINES).to_string();
+        let conversation: ConversationRow =
+            self.ask(&format!("api/conversations/{id}"), &[]).await?;
+        let after = conversation
+            .exchanges
+            .saturating_sub(EARLIER_LINES)
+            .to_string();
         let path = format!("api/conversations/{id}/messages");
         let query = [("after", after.as_str())];
         let before: PaneRows<MessageRow> = self.list(&path, &query, ROWS_MAX).await?;
         send(updates, ServerUpdate::Said(id.to_owned(), before.items)).await?;
-        if !talk.goes_on() {
+        if !conversation.goes_on() {
             return send(updates, ServerUpdate::Over(id.to_owned())).await;
         }
 

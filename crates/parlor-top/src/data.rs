@@ -153,7 +153,7 @@ pub(super) struct WorldSnapshot {
     pub(super) stats: Option<StatsRow>,
     pub(super) inboxes: PaneResult<InboxRow>,
     pub(super) people: PaneResult<ResidentRow>,
-    pub(super) talks: PaneResult<ConversationRow>,
+    pub(super) conversations: PaneResult<ConversationRow>,
     pub(super) roles: PaneResult<RoleRow>,
 }
 
@@ -163,7 +163,7 @@ pub(super) fn cast(
     world: &str,
     characters: Vec<CharacterRow>,
     inboxes: &[InboxRow],
-    talks: &[ConversationRow],
+    conversations: &[ConversationRow],
     roles: &[RoleRow],
 ) -> Vec<ResidentRow> {
     let owned: HashMap<&str, &String> = inboxes
@@ -172,8 +172,11 @@ pub(super) fn cast(
         .collect();
 
     let mut busy: HashMap<&str, usize> = HashMap::new();
-    for talk in talks.iter().filter(|talk| talk.goes_on()) {
-        for name in &talk.participants {
+    for conversation in conversations
+        .iter()
+        .filter(|conversation| conversation.goes_on())
+    {
+        for name in &conversation.participants {
             *busy.entry(name).or_default() += 1;
         }
     }

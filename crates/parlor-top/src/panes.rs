@@ -9,7 +9,7 @@ pub(super) enum Tab {
     #[default]
     Inboxes,
     People,
-    Talks,
+    Conversations,
     Roles,
 }
 
@@ -25,13 +25,18 @@ const fn column(title: &'static str, width: Constraint, from_width: u16) -> Pane
 }
 
 impl Tab {
-    pub(super) const ALL: [Self; 4] = [Self::Inboxes, Self::People, Self::Talks, Self::Roles];
+    pub(super) const ALL: [Self; 4] = [
+        Self::Inboxes,
+        Self::People,
+        Self::Conversations,
+        Self::Roles,
+    ];
 
     pub(super) fn title(self) -> &'static str {
         match self {
             Self::Inboxes => "Inboxes",
             Self::People => "Who is there",
-            Self::Talks => "Conversations",
+            Self::Conversations => "Conversations",
             Self::Roles => "Roles",
         }
     }
@@ -54,7 +59,7 @@ impl Tab {
             column("Talks", Length(6), 0),
             column("Inbox", Fill(1), 0),
         ];
-        const TALKS: [PaneColumn; 6] = [
+        const CONVERSATIONS: [PaneColumn; 6] = [
             column("Who", Fill(1), 0),
             column("About", Fill(1), 0),
             column("Kind", Length(7), 100),
@@ -73,7 +78,7 @@ impl Tab {
         match self {
             Self::Inboxes => &INBOXES,
             Self::People => &PEOPLE,
-            Self::Talks => &TALKS,
+            Self::Conversations => &CONVERSATIONS,
             Self::Roles => &ROLES,
         }
     }
@@ -83,7 +88,7 @@ impl Tab {
         match self {
             Self::Inboxes => "The bus has no inboxes yet.",
             Self::People => "Nobody is there. `parlor run bot --world WORLD` brings one.",
-            Self::Talks => "Nobody has talked yet.",
+            Self::Conversations => "Nobody has talked yet.",
             Self::Roles => "No role has reported yet.",
         }
     }
@@ -94,7 +99,7 @@ impl Tab {
         match self {
             Self::Inboxes => rows(&figures.inboxes, |inbox| self::inbox(inbox, shown)),
             Self::People => rows(&figures.people, person),
-            Self::Talks => rows(&figures.talks, talk),
+            Self::Conversations => rows(&figures.conversations, conversation_row),
             Self::Roles => rows(&figures.roles, role),
         }
     }
@@ -109,7 +114,7 @@ impl Tab {
         match self {
             Self::Inboxes => of(&figures.inboxes),
             Self::People => of(&figures.people),
-            Self::Talks => of(&figures.talks),
+            Self::Conversations => of(&figures.conversations),
             Self::Roles => of(&figures.roles),
         }
     }
@@ -175,25 +180,28 @@ fn person(person: &ResidentRow) -> PaneRow {
     }
 }
 
-fn talk(talk: &ConversationRow) -> PaneRow {
-    let (state, mark) = if talk.goes_on() {
+fn conversation_row(conversation: &ConversationRow) -> PaneRow {
+    let (state, mark) = if conversation.goes_on() {
         ("goes on", Highlight::Good)
     } else {
         ("over", Highlight::Faint)
     };
-    let kind = match talk.kind.as_str() {
+    let kind = match conversation.kind.as_str() {
         "side" => "gossip",
         kind => kind,
     };
     PaneRow {
-        key: talk.id.clone(),
+        key: conversation.id.clone(),
         cells: vec![
-            text(talk.participants.join(", ")),
-            text(talk.topic.as_deref().unwrap_or("this and that")),
+            text(conversation.participants.join(", ")),
+            text(conversation.topic.as_deref().unwrap_or("this and that")),
             (PaneCell::Text(kind.to_owned()), Highlight::Faint),
             (PaneCell::Text(state.to_owned()), mark),
-            (PaneCell::Count(talk.exchanges), Highlight::Plain),
-            (PaneCell::Ago(Some(talk.created_at)), Highlight::Plain),
+            (PaneCell::Count(conversation.exchanges), Highlight::Plain),
+            (
+                PaneCell::Ago(Some(conversation.created_at)),
+                Highlight::Plain,
+            ),
         ],
     }
 }

@@ -51,7 +51,7 @@ fn person(name: &str, busy: usize, foreign: bool) -> ResidentRow {
     }
 }
 
-fn talk(id: &str, who: [&str; 2], status: &str) -> ConversationRow {
+fn conversation(id: &str, who: [&str; 2], status: &str) -> ConversationRow {
     ConversationRow {
         id: id.to_owned(),
         kind: "duet".to_owned(),
@@ -100,10 +100,10 @@ fn figures() -> WorldSnapshot {
             person("def456", 1, false),
             person("parrot", 0, true),
         ]),
-        talks: Some(Ok(Arc::new(PaneRows {
+        conversations: Some(Ok(Arc::new(PaneRows {
             items: vec![
-                talk("one", ["abc123", "def456"], "ACTIVE"),
-                talk("two", ["parrot", "abc123"], "CLOSED"),
+                conversation("one", ["abc123", "def456"], "ACTIVE"),
+                conversation("two", ["parrot", "abc123"], "CLOSED"),
             ],
             count: 1,
             more: false,
@@ -198,7 +198,7 @@ fn a_conversation_can_be_followed_and_left() {
     assert!(screen(&board, 80, 14).contains("they have finished"));
     press(&mut board, "\u{1b}");
     assert_eq!(board.query().followed, None);
-    assert_eq!(board.tab, Tab::Talks);
+    assert_eq!(board.tab, Tab::Conversations);
 }
 
 #[test]
@@ -279,7 +279,7 @@ fn a_lost_connection_is_reported_and_the_last_data_stays_visible() {
 fn enter_on_a_resident_lists_their_conversations() {
     let mut board = board();
     press(&mut board, "2↓↓\n");
-    assert_eq!(board.tab, Tab::Talks);
+    assert_eq!(board.tab, Tab::Conversations);
     assert_eq!(board.query().with.as_deref(), Some("parrot"));
     assert!(screen(&board, 80, 14).contains("Asking"));
     press(&mut board, "\u{1b}");
@@ -317,7 +317,7 @@ fn called(name: &str) -> WorldSnapshot {
     figures.world.title = name.to_owned();
     figures.inboxes = pane(vec![inbox(name, 1, 1)]);
     figures.people = pane(vec![person(name, 1, false)]);
-    figures.talks = pane(vec![talk("one", [name, name], "ACTIVE")]);
+    figures.conversations = pane(vec![conversation("one", [name, name], "ACTIVE")]);
     figures.roles = Some(Err(name.to_owned()));
     figures
 }

@@ -9,7 +9,7 @@ const LINES_MAX: usize = 500;
 /// The lines received of a followed conversation.
 #[derive(Debug, Default)]
 pub(super) struct LiveTranscript {
-    pub(super) talk: ConversationRow,
+    pub(super) conversation: ConversationRow,
     pub(super) over: bool,
     /// Why no lines are arriving for now.
     pub(super) interruption: Option<RefusalReason>,
@@ -22,10 +22,10 @@ pub(super) struct LiveTranscript {
 }
 
 impl LiveTranscript {
-    pub(super) fn new(talk: ConversationRow) -> Self {
+    pub(super) fn new(conversation: ConversationRow) -> Self {
         Self {
-            over: !talk.goes_on(),
-            talk,
+            over: !conversation.goes_on(),
+            conversation,
             ..Self::default()
         }
     }

@@ -253,7 +253,11 @@ fn style(mark: Highlight) -> Style {
 
 fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rect) {
     let [head, said] = Layout::vertical([Constraint::Length(2), Constraint::Min(1)]).areas(area);
-    let topic = transcript.talk.topic.as_deref().unwrap_or("this and that");
+    let topic = transcript
+        .conversation
+        .topic
+        .as_deref()
+        .unwrap_or("this and that");
     let state = match &transcript.interruption {
         _ if transcript.over => "they have finished".dim(),
         Some(why) => format!("nothing is heard: {}", plain(why)).red().bold(),
@@ -262,7 +266,7 @@ fn draw_transcript(frame: &mut Frame<'_>, transcript: &LiveTranscript, area: Rec
     let title = Line::from(vec![
         state,
         "  ".into(),
-        plain(&transcript.talk.participants.join(", ")).bold(),
+        plain(&transcript.conversation.participants.join(", ")).bold(),
         format!(", about {}", plain(topic)).into(),
     ]);
     frame.render_widget(title, head);
@@ -354,7 +358,11 @@ fn foot(board: &Board) -> Line<'static> {
     if !filter.is_empty() && board.transcript.is_none() {
         parts.push(format!("/{filter} ").yellow().bold());
     }
-    if let Some(with) = board.with.as_ref().filter(|_| board.tab == Tab::Talks) {
+    if let Some(with) = board
+        .with
+        .as_ref()
+        .filter(|_| board.tab == Tab::Conversations)
+    {
         parts.push(format!("with {} ", plain(with)).yellow().bold());
     }
     for (key, what) in keys(board) {
@@ -368,7 +376,7 @@ fn foot(board: &Board) -> Line<'static> {
 fn keys(board: &Board) -> Vec<(&'static str, &'static str)> {
     let mut keys = match (&board.transcript, board.tab) {
         (Some(_), _) => vec![("Esc", "back"), ("Up", "earlier"), ("End", "latest")],
-        (None, Tab::Talks) => vec![("Enter", "listen")],
+        (None, Tab::Conversations) => vec![("Enter", "listen")],
         (None, Tab::People) => vec![("Enter", "talks")],
         (None, Tab::Inboxes | Tab::Roles) => Vec::new(),
     };

@@ -93,7 +93,7 @@ impl EphemeralConversations {
     pub(crate) fn open(&mut self, world: WorldId, conversation: Conversation, seq: u64) {
         let id = conversation.id;
         self.order.insert(seq, id);
-        let talk = EphemeralConversation {
+        let entry = EphemeralConversation {
             conversation: Arc::new(Conversation {
                 status: ConversationStatus::Active,
                 ended_at: None,
@@ -104,7 +104,7 @@ impl EphemeralConversations {
             seq,
             asides: 0,
         };
-        self.by_id.insert(id, talk);
+        self.by_id.insert(id, entry);
     }
 
     /// Closes a conversation and returns its new state; `None` if it is unknown or already closed.
@@ -113,15 +113,15 @@ impl EphemeralConversations {
         id: ConversationId,
         at: DateTime<Utc>,
     ) -> Option<(WorldId, Conversation)> {
-        let talk = self.by_id.get_mut(&id)?;
-        if !talk.conversation.is_active() {
+        let entry = self.by_id.get_mut(&id)?;
+        if !entry.conversation.is_active() {
             return None;
         }
-        let conversation = Arc::make_mut(&mut talk.conversation);
+        let conversation = Arc::make_mut(&mut entry.conversation);
         conversation.status = ConversationStatus::Closed;
         conversation.ended_at = Some(at);
         self.closed.push_back(id);
-        Some((talk.world, conversation.clone()))
+        Some((entry.world, conversation.clone()))
     }
 
     /// Adds a line at this log position; `None` if it already exists.
@@ -134,16 +134,16 @@ impl EphemeralConversations {
         let mut message = Arc::clone(&new.message);
         let share = LINES_SHARED / self.by_id.len().max(1);
         let lines_max = share.clamp(*LINES_EACH.start(), *LINES_EACH.end());
-        let talk = self.by_id.get_mut(&message.conversation_id)?;
+        let entry = self.by_id.get_mut(&message.conversation_id)?;
         if placement == LinePlacement::Once
-            && talk.lines.iter().any(|said| said.message.id == message.id)
+            && entry.lines.iter().any(|said| said.message.id == message.id)
         {
             return None;
         }
 
         if placement == LinePlacement::Numbered {
-            talk.asides += 1;
-            Arc::make_mut(&mut message).order = talk.asides;
+            entry.asides += 1;
+            Arc::make_mut(&mut message).order = entry.asides;
         }
         let said = Arc::new(SharedLine {
             seq,
@@ -152,13 +152,13 @@ impl EphemeralConversations {
             latency: new.latency,
         });
 
-        talk.lines.push_back(Arc::clone(&said));
+        entry.lines.push_back(Arc::clone(&said));
         self.lines += 1;
-        while talk.lines.len() > lines_max {
-            talk.lines.pop_front();
+        while entry.lines.len() > lines_max {
+            entry.lines.pop_front();
             self.lines -= 1;
         }
-        Some((talk.world, said))
+        Some((entry.world, said))
     }
 
     /// Evicts conversations until the limits hold: closed ones first, then the oldest. An event for an evicted
@@ -173,9 +173,9 @@ impl EphemeralConversations {
             let Some(id) = over.or_else(first) else {
                 return;
             };
-            if let Some(talk) = self.by_id.remove(&id) {
-                self.lines -= talk.lines.len();
-                self.order.remove(&talk.seq);
+            if let Some(entry) = self.by_id.remove(&id) {
+                self.lines -= entry.lines.len();
+                self.order.remove(&entry.seq);
             }
         }
     }
