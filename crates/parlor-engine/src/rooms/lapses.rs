@@ -138,7 +138,7 @@ fn has_lapse(room: &Room, seat: SeatNumber) -> bool {
     room.state.lapses.iter().any(|lapse| lapse.seat == seat)
 }
 
-/// Seats a member who had left the table again, once their last connection has closed.
+/// Changes a member from away to seated once their last connection has closed.
 fn reseat_if_unconnected(room: &mut Room, seat: SeatNumber) {
     if let Some(member) = room.member_mut(seat)
         && member.hosts.is_empty()
