@@ -2,10 +2,10 @@
 //! that generate all of it.
 //!
 //! # How a run is resumed
-//! [`CompanionRunStore::begin_run`] splits a world's households into batches, in the order of their owners' ids. A worker
-//! *claims* batches for a while ([`CompanionRunStore::claim_batches`]), decides what happens to their households, and
-//! *commits* them whole ([`CompanionRunStore::commit_batches`]), each under the guard that nobody has committed it before.
-//! An expired claim goes to another worker, so a batch may be decided twice but is written once.
+//! [`CompanionRunStore::begin_run`] splits a world's households into batches, in the order of their owners' ids. A
+//! worker *claims* batches for a while ([`CompanionRunStore::claim_batches`]), decides what happens to their
+//! households, and *commits* them whole ([`CompanionRunStore::commit_batches`]), each under the guard that nobody has
+//! committed it before. An expired claim goes to another worker, so a batch may be decided twice but is written once.
 
 mod runs;
 

@@ -7,7 +7,8 @@
 //! [`UsageStore`] language model usage, [`ApiKeys`] who may enter, [`Catalogue`] the characters added to a running
 //! world, [`AccountStore`] people's accounts, [`Sessions`] their chats with characters, [`Companions`] the companions
 //! they own, [`CompanionRunStore`] the runs in which those talk, [`TravelStore`] where everybody is, and
-//! [`PersonExportStore`] the remaining data for a person's export. A store implements them all; [`Store`] combines them.
+//! [`PersonExportStore`] the remaining data for a person's export. A store implements them all; [`Store`] combines
+//! them.
 
 pub use crate::bus::StoreIdentity;
 pub use crate::scene::{SceneRecord, SceneRequest};

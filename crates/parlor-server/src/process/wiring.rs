@@ -283,7 +283,8 @@ async fn connect_bus(
     Ok(bus)
 }
 
-/// Calls [`prepare`] for the worlds that a process starts with. `names` are the names or paths that they were loaded by.
+/// Calls [`prepare`] for the worlds that a process starts with. `names` are the names or paths that they were loaded
+/// by.
 async fn prepare_all(
     worlds: &mut [Arc<World>],
     names: &[String],
