@@ -206,8 +206,8 @@ pub struct Memory {
     pub recall: u32,
     /// How long a character remembers a person: "always", or only within one "session".
     pub people: PeopleMemory,
-    /// The most tokens that memories take in a prompt for a person. Default: the room that the talk itself leaves in
-    /// the prompt.
+    /// The most tokens that memories take in a prompt for a person. Default: about 3,500, or all that the talk
+    /// doesn't need if a context size is set.
     pub tokens_max: Option<u32>,
 }
 
