@@ -37,7 +37,7 @@ const EXPORTED: [(&str, &str); 20] = [
     ("sessions", "sessions"),
 ];
 /// Tables that refer to people but hold no personal data. Give the reason for each table that you add.
-const NOT_EXPORTED: [(&str, &str); 8] = [
+const NOT_EXPORTED: [(&str, &str); 9] = [
     (
         "person_uses",
         "only the time at which they last used a world, which retention reads",
