@@ -502,21 +502,23 @@ async fn the_doctor_finds_dead_letters_on_kafka() {
     let brokers = std::env::var("PARLOR_TEST_KAFKA_BROKERS").expect("tests/services names them");
     let bus = format!("kafka://{brokers}?partitions=1");
     let database = Database::fresh().await;
-    let mut connection = PgConnection::connect(&database.url).await.unwrap();
+    let connection = tokio::sync::Mutex::new(PgConnection::connect(&database.url).await.unwrap());
     let scratch = Scratch::with_gossip_on(bus, database, 0.0);
     let server = scratch.up(&["--pace=300ms"]).await;
     let api = server.api().await;
-    let id = api.start(&scratch.world.name, &ross_to_rachel()).await;
-    api.until_lines(&id, 1).await;
-
-    // The event that is on its way now belongs to no conversation.
-    let gone = format!("UPDATE conversations SET id = gen_random_uuid() WHERE id = '{id}'");
-    let gone = sqlx::raw_sql(AssertSqlSafe(gone));
-    gone.execute(&mut connection).await.unwrap();
 
     let url = format!("--url={}", api.base);
     let doctor = ["doctor", &url, "--world", &scratch.world.source];
+    // A step that has already loaded its conversation leaves no dead letter, so this may take more than one try.
     until("the doctor reports the dead letter", || async {
+        let id = api.start(&scratch.world.name, &ross_to_rachel()).await;
+        api.until_lines(&id, 1).await;
+
+        // The event that is on its way now belongs to no conversation.
+        let gone = format!("UPDATE conversations SET id = gen_random_uuid() WHERE id = '{id}'");
+        let gone = sqlx::raw_sql(AssertSqlSafe(gone));
+        gone.execute(&mut *connection.lock().await).await.unwrap();
+
         scratch.parlor(&doctor).await.out.contains("FAIL letters")
     })
     .await;
