@@ -167,7 +167,7 @@ test('a scripted fallback can be replaced, and check-ins end with one click', as
   await sitDown(page);
   replies.push(null, 'Bees are small engines.');
   await say(page, 'I keep bees.');
-  await page.getByText('The budget for the model is spent.').waitFor();
+  await page.getByText('has no credit or quota left').waitFor();
   await answered(page, 1);
   await page.locator('.line.ai').getByText('Scripted, since the language model gave no answer').waitFor();
   assert.equal(await page.locator('.line.ai').getByRole('button', { name: 'Connect a model' }).count(), 0);
