@@ -39,8 +39,7 @@ impl Call<'_> {
         let schema = schema_of(actions);
         let question = format!(
             "{NOTE_BEGINS} What do you do with that reply, if anything? Answer with one JSON object that fits this \
-             JSON Schema, and with nothing else: {schema}\nList only what you really do right now. If something was \
-             only mentioned, asked about or declined, or if you only talk, answer {{\"actions\": []}}.]"
+             JSON Schema, and with nothing else: {schema}]"
         );
         let request = |limits: &PromptLimits| {
             let mut request = prompt(limits);
