@@ -112,7 +112,7 @@ impl MatrixLayout {
     ) -> Result<(), String> {
         graph.ends = Some(["the rows", "the columns"].map(str::to_owned));
         if !self.has_headings {
-            let note = "the numbers are read as a matrix, with accounts from 0: write columns = [1, 2] if each row is a tie";
+            let note = "the numbers are read as a matrix, whose accounts are numbered from 0; if the file is a list of ties, write columns = [1, 2]";
             graph.notes.push(note.to_owned());
         }
 
