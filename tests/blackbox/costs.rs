@@ -363,8 +363,19 @@ async fn a_failure_that_the_operator_must_end_names_its_cause() {
 }
 
 #[tokio::test]
-async fn an_answer_stays_marked_as_truncated_across_a_kill_in_chats_and_rooms() {
-    let mut chat = ModelChat::plain(Setting::Embedded).await;
+async fn an_answer_stays_marked_as_truncated_across_a_kill_on_sqlite() {
+    stays_marked_as_truncated(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn an_answer_stays_marked_as_truncated_across_a_kill_on_postgresql() {
+    stays_marked_as_truncated(Setting::Shared).await;
+}
+
+/// Checks this for a chat and for a room, and that continuing the answer removes the mark.
+async fn stays_marked_as_truncated(setting: Setting) {
+    let mut chat = ModelChat::plain(setting).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let session = format!("/me/sessions/{}/messages", chat.talk(&ann).await.id);
     let wish = json!({"world": chat.scratch.world.name, "characters": ["tony-stark"]});

@@ -36,7 +36,7 @@ impl SessionAppends for PostgresStore {
 
         if lines
             .iter()
-            .any(|line| line.care.is_some() || !line.plot.is_empty())
+            .any(|line| line.care.is_some() || line.changes().is_some())
         {
             return self
                 .with_transaction(WHAT, |mut transaction| async move {
