@@ -102,6 +102,7 @@ impl<'a> WrittenCalls<'a> {
         for name in names.iter().filter(|_| client.is_none()) {
             openers.extend(AROUND_NAME.map(|(before, after)| format!("{before}{name}{after}")));
         }
+
         Self {
             names,
             is_for_client: client.is_some(),
@@ -151,6 +152,7 @@ impl<'a> WrittenCalls<'a> {
             "" => 0,
             _ => reply.rfind(answer).unwrap_or(0),
         };
+
         let mut starts = reply[from..].char_indices().map(|(at, _)| from + at);
         let start = starts.find(|at| {
             // Some calls begin with a marker that ends the turn, so a reply with nothing but a call has no answer.
@@ -159,7 +161,7 @@ impl<'a> WrittenCalls<'a> {
         })?;
 
         let (speech, written) = reply.split_at(start);
-        if self.is_for_client && is_followed_by_prose(written) {
+        if self.is_for_client && may_be_example(speech, written) {
             return None;
         }
 
@@ -269,15 +271,29 @@ impl<'a> WrittenCalls<'a> {
     }
 }
 
-/// True if words follow the end of a call. The text is then an example within an explanation.
-fn is_followed_by_prose(written: &str) -> bool {
-    let Some(start) = written.find('{') else {
-        return false;
+/// True if the model may only be showing a call. A client runs whatever it gets, so plain JSON counts only as the whole
+/// answer, and a template's markup only at its end.
+fn may_be_example(speech: &str, written: &str) -> bool {
+    let is_markup = MARKERS.iter().any(|marker| written.starts_with(marker));
+    let before = without_reasoning(speech);
+    let before = before.trim();
+    let is_introduced = if is_markup {
+        before.ends_with('`')
+    } else {
+        !before.is_empty()
     };
-    let mut values = serde_json::Deserializer::from_str(&written[start..]).into_iter::<Value>();
-    let is_complete = matches!(values.next(), Some(Ok(_)));
+
+    let json = written.find('{').map(|start| &written[start..]);
+    let is_complete = json.is_some_and(|json| {
+        let mut values = serde_json::Deserializer::from_str(json).into_iter::<Value>();
+        matches!(values.next(), Some(Ok(_)))
+    });
     let after = written.rsplit(['}', '>']).next().unwrap_or_default();
-    is_complete && !written.starts_with('<') && after.contains(char::is_alphabetic)
+    let is_followed =
+        after.contains(char::is_alphabetic) && (is_complete || written.contains("</"));
+
+    // JSON that breaks off is never run, and is not spoken either.
+    is_followed || is_introduced && (is_complete || is_markup)
 }
 
 /// Whether the word after this part of a reply would be the first word of the answer.

@@ -223,6 +223,8 @@ async fn json_and_code_in_an_answer_to_a_client_are_not_calls() {
     for said in [
         r#"Put this in the file: {"name": "bakery", "version": "1.0"}"#,
         r#"A call looks like {"name": "sell", "arguments": {"item": "pie"}} in that API."#,
+        r#"A call would look like this: {"name": "sell", "arguments": {"item": "pie"}}"#,
+        r#"It writes <tool_call>{"name": "sell", "arguments": {}}</tool_call> and then waits."#,
         "You can use sell(item) for that.",
     ] {
         shop.provider.reply_with(move |_| said.to_owned());
@@ -231,7 +233,7 @@ async fn json_and_code_in_an_answer_to_a_client_are_not_calls() {
 }
 
 #[tokio::test]
-async fn rejected_calls_do_not_change_later_answers() {
+async fn tools_are_still_offered_after_the_provider_rejects_malformed_calls() {
     let shop = Shop::open().await;
     shop.sells_by_json();
     let error =
