@@ -200,6 +200,17 @@ impl Prompt {
         self.chat.is_some() && self.speaker.style == Style::Roleplay
     }
 
+    /// True if all that the speaker has heard is one very short line, such as "Hi". Answering it should cost little.
+    pub fn has_heard_only_hello(&self) -> bool {
+        const HELLO_CHARS_MAX: usize = 16;
+        let mut heard = self
+            .memory
+            .iter()
+            .filter(|line| line.from != self.speaker.name);
+        let is_short = |line: &PromptLine| line.text.chars().count() <= HELLO_CHARS_MAX;
+        heard.next().is_some_and(is_short) && heard.next().is_none()
+    }
+
     /// What a program has sent along with the lines, if the request comes from one.
     pub fn client(&self) -> Option<&ClientParts> {
         self.chat.as_ref()?.client.as_deref()

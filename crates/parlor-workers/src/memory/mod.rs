@@ -48,9 +48,6 @@ use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Instant;
 
-/// A talk's first line counts as a mere greeting up to this many characters.
-const GREETING_CHARS_MAX: usize = 16;
-
 pub(crate) struct TalkMemory {
     runner: Arc<StepRunner>,
     summaries: Arc<Summaries>,
@@ -146,8 +143,7 @@ impl TalkMemory {
         }
 
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
-        let is_greeting =
-            history.lines.len() <= 1 && recall.said.chars().count() <= GREETING_CHARS_MAX;
+        let is_greeting = prompt.has_heard_only_hello();
         let choosing = recall.look(meaning, move |choice| {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();

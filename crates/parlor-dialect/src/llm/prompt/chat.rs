@@ -41,8 +41,6 @@ const MEMORY_TOKENS_KEPT: usize = 1_500;
 const MODEST_FIRST_PROMPT_TOKENS: usize = 3_900;
 const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
 const HELLO_MEMORY_TOKENS_MIN: usize = 300;
-/// A first line of at most this many tokens only says hello.
-const HELLO_TOKENS_MAX: usize = 5;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
@@ -189,13 +187,10 @@ impl<'a> ChatLayout<'a> {
     }
 
     fn modest_memory_tokens_min(&self) -> usize {
-        let lines = self.prompt.memory.iter();
-        let mut heard = lines.filter(|line| line.from != self.prompt.speaker.name);
-        match (heard.next(), heard.next()) {
-            (Some(only), None) if estimate(&only.text) <= HELLO_TOKENS_MAX => {
-                HELLO_MEMORY_TOKENS_MIN
-            }
-            _ => MODEST_MEMORY_TOKENS_MIN,
+        if self.prompt.has_heard_only_hello() {
+            HELLO_MEMORY_TOKENS_MIN
+        } else {
+            MODEST_MEMORY_TOKENS_MIN
         }
     }
 
