@@ -9,7 +9,7 @@ use chrono::{DateTime, Utc};
 use serde_json::Value;
 
 /// Maximum size of a model list, in bytes.
-const LIST_BYTES_MAX: usize = 8 << 20;
+pub(super) const LIST_BYTES_MAX: usize = 8 << 20;
 
 /// Returns the names of the text generation models at the transport's endpoint, in the provider's order.
 pub(super) async fn names(

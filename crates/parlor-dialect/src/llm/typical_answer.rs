@@ -3,6 +3,7 @@
 use super::call::{Call, TalkSize};
 use super::context::entry_of;
 use super::http;
+use super::listing::LIST_BYTES_MAX;
 use super::model::Model;
 use super::spec::Provider;
 use super::transport::Transport;
@@ -16,8 +17,8 @@ use std::time::Duration;
 const FILLED_PERCENT: u64 = 70;
 /// The tokens of a paragraph or two.
 const REPLY_TOKENS: u32 = 200;
-const LIST_BYTES_MAX: usize = 8 << 20;
-const LIST_TIME_MAX: Duration = Duration::from_secs(5);
+/// The estimate is shown without a price rather than late.
+const PRICE_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// Estimates an answer of `model` under the server's settings, at this `price`.
 pub(super) async fn estimate(
@@ -56,7 +57,7 @@ pub(super) async fn published_price(transport: &Transport) -> Option<TokenPrice>
     }
 
     let request = transport.http.get(format!("{}/models", model.base()));
-    let list = http::json(request.timeout(LIST_TIME_MAX), LIST_BYTES_MAX)
+    let list = http::json(request.timeout(PRICE_TIME_MAX), LIST_BYTES_MAX)
         .await
         .ok()?;
     price_in(&entry_of(&list, model.model())?["pricing"])
