@@ -56,7 +56,7 @@ async fn answers_of_model(talk: &Talk<'_>, lines: usize) -> usize {
 }
 
 #[tokio::test]
-async fn prompts_stay_modest_until_the_operator_raises_the_context_size() {
+async fn prompts_have_at_most_8192_tokens_until_the_context_size_is_raised() {
     let chat = with_large_model(FAST, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let talk = chat.talk(&ann).await;
@@ -119,7 +119,7 @@ async fn a_greeting_starts_no_summary_of_the_past() {
 }
 
 #[tokio::test]
-async fn a_long_card_gets_the_room_that_it_needs_and_leaves_room_for_the_talk() {
+async fn the_prompt_grows_to_hold_a_long_card_and_the_latest_lines() {
     let chat = with_large_model(FAST, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let persona =
@@ -145,7 +145,7 @@ async fn a_long_card_gets_the_room_that_it_needs_and_leaves_room_for_the_talk() 
 }
 
 #[tokio::test]
-async fn limits_from_the_page_apply_at_once_and_survive_a_kill_but_yield_to_the_settings() {
+async fn limits_set_on_the_page_apply_at_once_and_persist_unless_a_setting_overrides_them() {
     let mut chat = with_large_model("llm_temperature = 0.3", |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;
     assert_eq!(answers_of_model(&chat.talk(&ann).await, 2).await, 2);
@@ -321,7 +321,7 @@ async fn a_summary_on_which_the_server_always_fails_is_given_up() {
 }
 
 #[tokio::test]
-async fn a_failure_that_the_operator_must_end_names_its_cause() {
+async fn a_wrong_key_an_unknown_model_and_an_empty_account_are_each_named() {
     let chat = ModelChat::plain(Setting::Embedded).await;
     let ann = Signed::up(&chat.api, "ann").await;
     let talk = chat.talk(&ann).await;

@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_text_that_always_crashes_the_server_is_skipped() {
+    async fn a_text_on_which_the_embedding_server_always_fails_is_skipped() {
         let model = PickyModel {
             batch_max: 64,
             requests: AtomicUsize::new(0),

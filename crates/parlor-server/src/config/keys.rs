@@ -58,6 +58,7 @@ impl Config {
         };
         let at =
             |address: Option<&str>| NamedModel::new(provider.as_str(), ANY_MODEL, address).ok();
+
         let home = at(None);
         let embeddings = settings.embeddings.as_deref().and_then(named);
 
@@ -170,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wrong_entry_is_refused_without_being_quoted() {
+    fn an_invalid_entry_of_llm_keys_is_refused_without_echoing_it() {
         for entry in [
             "sk_secret",
             "sk-secret@https://other.example",
