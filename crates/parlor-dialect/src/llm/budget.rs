@@ -94,7 +94,7 @@ pub(super) struct DailyBudget {
     store: Arc<dyn UsageStore>,
     clock: Arc<dyn Clock>,
     state: Mutex<BudgetState>,
-    /// Lets only one task at a time ask the store for a new lease.
+    /// Lets only one task at a time ask the store for a new lease, or write corrections.
     asking: tokio::sync::Mutex<()>,
 }
 
@@ -192,6 +192,8 @@ impl DailyBudget {
     /// tokens used beyond the lease, and calls that needed no lease. A failed correction is not retried, because the
     /// store may have applied it.
     pub(super) async fn flush(&self, all: bool) -> Result<(), PortError> {
+        // A lease that is taken while a correction is on its way would not count that spending.
+        let _no_new_lease = self.asking.lock().await;
         let corrections = {
             let now = self.clock.now();
             let mut state = self.state.lock();
