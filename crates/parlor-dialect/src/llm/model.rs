@@ -282,6 +282,20 @@ pub struct Schema {
     pub schema: serde_json::Value,
 }
 
+/// The settings that a request carried. They differ from those wanted where the provider has a narrower range, has
+/// refused one, or needs more tokens for its reasoning.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct SentSettings {
+    /// `None` if it was left to the provider.
+    pub temperature: Option<f64>,
+    pub tokens_out_max: u32,
+    /// Whether the provider was given the reply's schema to enforce.
+    pub has_schema: bool,
+}
+
+/// A temperature is never NaN.
+impl Eq for SentSettings {}
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Completion {
     /// The raw reply. Never empty, unless it has calls or a firm limit has ended it.
@@ -297,6 +311,8 @@ pub struct Completion {
     pub spent: TokenCount,
     /// The model's exact name, if the provider gave it with a reply that was not streamed.
     pub version: Option<String>,
+    /// The settings of the request that gave this reply, if it went to a provider.
+    pub sent: Option<SentSettings>,
     /// The number of requests made, at least 1. Requests rejected by a rate limit don't count.
     pub attempts: u32,
     /// From the call to the reply, waits included.

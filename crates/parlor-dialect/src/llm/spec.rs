@@ -25,6 +25,14 @@ pub enum Provider {
 impl Provider {
     pub const ALL: [Self; 4] = [Self::Gemini, Self::OpenAi, Self::Anthropic, Self::Ollama];
 
+    /// The temperature that is sent in place of the `wanted` one. Anthropic's scale ends at 1.
+    pub fn temperature_for(self, wanted: Option<f64>) -> Option<f64> {
+        wanted.map(|wanted| match self {
+            Self::Anthropic => wanted.min(1.0),
+            _ => wanted,
+        })
+    }
+
     /// The provider's name in a [`ModelSpec`].
     pub const fn as_str(self) -> &'static str {
         match self {

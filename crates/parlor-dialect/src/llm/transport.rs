@@ -38,7 +38,7 @@ use super::context::ReportedContext;
 use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
 use super::keys::ProviderKey;
-use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink};
+use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, SentSettings};
 use super::ollama::ContextWindow;
 use super::options::ClientOptions;
 use super::prompt_size::{self, AcceptedSize, StatedSize};
@@ -59,6 +59,7 @@ pub(super) struct Reply {
     pub(super) embeddings: Vec<Embedding>,
     pub(super) is_cut: bool,
     pub(super) version: Option<String>,
+    pub(super) sent: Option<SentSettings>,
     pub(super) tokens: TokenCount,
 }
 
@@ -188,12 +189,14 @@ impl Transport {
             None => Err(attempt.fell_silent()),
         };
         let tokens = attempt.incoming.tokens(plan.prompt_tokens);
+        let sent = plan.sent_to(self.model.provider());
 
         match outcome {
             Ok(is_cut) => {
                 slot.begin();
                 let reply = Reply {
                     version: attempt.incoming.version,
+                    sent: Some(sent),
                     text: attempt.incoming.text,
                     calls: attempt.incoming.calls.lock().finished(),
                     embeddings: Vec::new(),
@@ -213,7 +216,8 @@ impl Transport {
                 let prompt = TokenCount::new(plan.prompt_tokens as u64, 0);
                 let presumed = failure.is_processed.then_some(prompt);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();
-                let failure = tools::reclassify(failure, request);
+                let mut failure = tools::reclassify(failure, request);
+                failure.error.sent = Some(Box::new(sent));
                 Err(self.learn_from_failure(&plan, failure, now))
             }
         }

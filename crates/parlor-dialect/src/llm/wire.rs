@@ -48,7 +48,7 @@ pub(super) fn chat_options(
     }
 
     if has(RequestSetting::Temperature) {
-        options.temperature = temperature(request, provider);
+        options.temperature = provider.temperature_for(request.sampling.temperature);
     }
     if has(RequestSetting::TopP) {
         options.top_p = request.sampling.top_p;
@@ -76,15 +76,6 @@ pub(super) fn chat_options(
     }
     add_penalties(&mut body, request, provider, settings, &options);
     options.with_extra_body(body)
-}
-
-/// Anthropic's scale ends at 1.
-fn temperature(request: &ModelRequest, provider: Provider) -> Option<f64> {
-    let wanted = request.sampling.temperature?;
-    Some(match provider {
-        Provider::Anthropic => wanted.min(1.0),
-        _ => wanted,
-    })
 }
 
 /// Adds the penalties directly, because the library does not support them. Anthropic has none.

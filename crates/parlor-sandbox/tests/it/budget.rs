@@ -70,6 +70,7 @@ impl Model for Provider {
             text: "So.".to_owned(),
             is_cut: false,
             version: None,
+            sent: None,
             tokens: TokenCount::new(20, 5),
             spent: TokenCount::new(20, 5),
             attempts: 1,

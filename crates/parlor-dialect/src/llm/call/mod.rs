@@ -26,6 +26,7 @@ pub(super) use talk_size::TalkSize;
 
 use super::model::{
     CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReplySink,
+    SentSettings,
 };
 use super::prompt::PromptLimits;
 use parlor_model::{Sampling, TokenCount};
@@ -63,6 +64,8 @@ pub struct ModelAnswer<T> {
     pub spent: TokenCount,
     /// See [`Completion::version`].
     pub version: Option<String>,
+    /// See [`Completion::sent`].
+    pub sent: Option<SentSettings>,
 }
 
 /// Converts a reply to a value.
@@ -198,6 +201,7 @@ impl<'a> Call<'a> {
                                 value,
                                 spent,
                                 version,
+                                sent: reply.sent,
                             });
                         }
                         Err(_) if repetitions.replies < REPLIES_MAX => continue,
@@ -224,6 +228,7 @@ impl<'a> Call<'a> {
                 value,
                 spent,
                 version: None,
+                sent: None,
             })
             .ok_or(error)
     }

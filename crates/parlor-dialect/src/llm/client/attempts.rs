@@ -231,6 +231,7 @@ impl<'a> ModelCall<'a> {
             embeddings: reply.embeddings,
             is_cut: reply.is_cut,
             version: reply.version,
+            sent: reply.sent,
             attempts: self.requests,
             elapsed: self.started.elapsed(),
         }

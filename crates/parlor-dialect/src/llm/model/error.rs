@@ -1,5 +1,6 @@
 //! Why a call to a language model failed.
 
+use super::SentSettings;
 use parlor_model::TokenCount;
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
@@ -114,6 +115,8 @@ pub struct ModelError {
     pub is_payers_budget: bool,
     /// If a client's request was too long, the sizes that may fit.
     pub fitting: Option<Box<FittingSize>>,
+    /// The settings of the last request, if one went to a provider.
+    pub sent: Option<Box<SentSettings>>,
 }
 
 /// Limits for one call, in tokens.
@@ -135,6 +138,7 @@ impl ModelError {
             provider_said: None,
             is_payers_budget: false,
             fitting: None,
+            sent: None,
         }
     }
 

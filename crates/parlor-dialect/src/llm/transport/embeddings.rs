@@ -86,6 +86,7 @@ impl Transport {
             embeddings: embeddings.ok_or_else(|| errors.error(ModelFault::Garbage, what))?,
             is_cut: false,
             version: None,
+            sent: None,
             tokens: TokenCount::new(reported.unwrap_or(request.tokens() as u64), 0),
         })
     }

@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 
-use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
+use crate::llm::model::{ModelRequest, PromptTurn, SentSettings, TurnRole};
 use crate::llm::settings::{RequestSetting, reply_tokens};
+use crate::llm::spec::Provider;
 
 pub(super) struct RequestPlan<'a> {
     pub(super) request: Cow<'a, ModelRequest>,
@@ -36,6 +37,15 @@ impl<'a> RequestPlan<'a> {
 
     pub(super) fn reply_tokens(&self) -> u32 {
         reply_tokens(&self.request, &self.settings)
+    }
+
+    pub(super) fn sent_to(&self, provider: Provider) -> SentSettings {
+        let temperature = provider.temperature_for(self.request.sampling.temperature);
+        SentSettings {
+            temperature: temperature.filter(|_| self.has(RequestSetting::Temperature)),
+            tokens_out_max: self.reply_tokens(),
+            has_schema: self.has(RequestSetting::Schema),
+        }
     }
 
     pub(super) fn limit_reply(&mut self, tokens: u32) {
