@@ -1,7 +1,8 @@
 //! The results of all runs of a study: each measure by condition and repetition, and how the conditions differ.
 
 use crate::file::Measure;
-use crate::measures::{CROWD, question_subject};
+use crate::measures::{CROWD, option_share, question_subject};
+use crate::missing::{ConditionReplies, MissingReplies};
 use crate::outcome::{FinishedRun, RunOutcome};
 use crate::plan::{Experiment, Study};
 use crate::questions::AnswerForm;
@@ -35,6 +36,8 @@ pub struct Comparison {
     /// The numbers of accounts that answered and that were asked, summed over all repetitions, by question and
     /// condition.
     pub(crate) turnout: BTreeMap<String, BTreeMap<usize, [usize; 2]>>,
+    /// By condition.
+    pub(crate) replies: BTreeMap<usize, ConditionReplies>,
 }
 
 impl Comparison {
@@ -55,6 +58,7 @@ impl Comparison {
         }
         self.add_curves(run.condition, plan, outcome);
         self.add_turnout(run);
+        self.replies.entry(run.condition).or_default().add(run);
     }
 
     fn add_turnout(&mut self, run: &FinishedRun<'_>) {
@@ -133,22 +137,54 @@ impl Comparison {
         let mut differences = Vec::new();
         for (condition, measures) in &self.values {
             for against in baselines(study, *condition) {
-                let paired = measures.iter().filter_map(|(measure, values)| {
-                    let others = self.values.get(&against)?.get(measure)?;
-                    let each = values
-                        .iter()
-                        .filter_map(|(repeat, value)| Some(value - others.get(repeat)?));
+                let paired = measures.keys().filter_map(|measure| {
                     Some(PairedDifference {
                         condition: *condition,
                         against,
                         measure,
-                        estimate: MeanEstimate::of(each)?,
+                        estimate: self.difference(*condition, against, measure)?,
                     })
                 });
                 differences.extend(paired);
             }
         }
         differences
+    }
+
+    fn difference(
+        &self,
+        condition: usize,
+        against: usize,
+        measure: &Measure,
+    ) -> Option<MeanEstimate> {
+        let values = self.values.get(&condition)?.get(measure)?;
+        let others = self.values.get(&against)?.get(measure)?;
+        let each = values
+            .iter()
+            .filter_map(|(repeat, value)| Some(value - others.get(repeat)?));
+        MeanEstimate::of(each)
+    }
+
+    /// The replies under a condition, if one of its runs finished.
+    pub fn replies(&self, condition: usize) -> Option<&ConditionReplies> {
+        self.replies.get(&condition)
+    }
+
+    /// Whether unusable replies could account for a difference, or hide one.
+    pub fn is_in_doubt(&self, difference: &PairedDifference<'_>) -> bool {
+        self.doubt(difference.condition, difference.against, difference.measure)
+            .is_some()
+    }
+
+    pub(crate) fn doubt(
+        &self,
+        condition: usize,
+        against: usize,
+        measure: &Measure,
+    ) -> Option<MissingReplies> {
+        let difference = self.difference(condition, against, measure);
+        self.replies(condition)?
+            .doubt(self.replies(against)?, measure, difference)
     }
 }
 
@@ -223,7 +259,7 @@ fn of_surveys(plan: &Experiment, outcome: &RunOutcome) -> Vec<(Measure, f64)> {
         for (number, option) in (1_u32..).zip(options) {
             let chosen = values.iter().filter(|value| **value == f64::from(number));
             let share = chosen.count() as f64 / count;
-            measures.push((Measure::new(&about, &format!("share:{option}")), share));
+            measures.push((Measure::new(&about, &option_share(option)), share));
         }
     }
     measures

@@ -60,6 +60,11 @@ pub(crate) fn question_subject(survey: &Survey, question: &SurveyQuestion, at_ms
     format!("{}.{}@{}h", survey.name, question.name, hours(at_ms))
 }
 
+/// The name of the measure of how many chose an option.
+pub(crate) fn option_share(option: &str) -> String {
+    format!("share:{option}")
+}
+
 /// Each question with its subject name and its time in words, the latest time first.
 pub(crate) fn questions(
     plan: &Experiment,
@@ -104,6 +109,13 @@ pub(crate) fn titles(study: &Study) -> IndexMap<Measure, String> {
     all
 }
 
+/// The study's outcome with its title: the measure that the file names, or else the first.
+pub(crate) fn outcome(study: &Study) -> Option<(Measure, String)> {
+    let is_meant = |measure: &Measure| study.outcome.as_ref().is_none_or(|it| it == measure);
+    let mut all = titles(study).into_iter();
+    all.find(|(measure, _)| is_meant(measure))
+}
+
 fn of_question(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, String)> {
     let text = &question.text;
     let title = match (question.state, &question.form) {
@@ -118,9 +130,9 @@ fn of_question(plan: &Experiment, question: &SurveyQuestion) -> Vec<(String, Str
             format!("Mean answer ({least} to {most}) to “{text}”")
         }
         (None, AnswerForm::Options(options)) => {
-            let share = |option| {
+            let share = |option: &String| {
                 (
-                    format!("share:{option}"),
+                    option_share(option),
                     format!("Share who answered “{option}” to “{text}”"),
                 )
             };

@@ -4,6 +4,7 @@ use crate::cascade::Cascade;
 use crate::graph::Graph;
 use crate::plan::{Experiment, Study};
 use crate::questions::AccountKind;
+use crate::reply_tally::ReplyTally;
 
 /// Everything recorded about a finished run.
 #[derive(Debug, Default)]
@@ -35,6 +36,9 @@ pub struct RunOutcome {
     pub climate: Vec<OpinionSample>,
     /// What language models and people did.
     pub decisions: Vec<DecisionRecord>,
+    /// How many of their decisions were unusable: of all, and of those about a timeline with a tracked post.
+    pub decided: ReplyTally,
+    pub decided_on_tracked: ReplyTally,
     /// How many posts they were shown, and how many of those had no text.
     pub shown_to_thinking: usize,
     pub shown_without_words: usize,

@@ -7,6 +7,15 @@ use parlor_model::TokenPrice;
 use serde::Serialize;
 use std::sync::Arc;
 
+/// The form of an answer to [`Thinking::opinion_question`].
+pub(crate) const OPINION_SCALE: AnswerForm = AnswerForm::Scale(1, 5);
+
+/// How many posts of a timeline a prompt of this size shows: one for every 80 tokens, and at least ten. Tracked posts
+/// are shown even beyond that.
+pub(crate) fn timeline_posts_max(prompt_tokens_max: u32) -> usize {
+    (prompt_tokens_max as usize / 80).max(10)
+}
+
 /// Who decides for an account.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum AccountKind {
@@ -65,6 +74,8 @@ pub struct Thinking {
     pub language: Option<String>,
     /// Asked after reading, on a scale from 1 to 5. The answer replaces the rule by which opinions move.
     pub opinion_question: Option<String>,
+    /// The most tokens in a prompt and its schema, by an estimate that errs on the high side.
+    pub prompt_tokens_max: u32,
     /// The delay from reading to acting, in simulated milliseconds. Also applies to people.
     pub takes_ms: u64,
     pub price: Option<TokenPrice>,
@@ -138,6 +149,8 @@ pub struct CrowdQuestion {
     pub at_ms: u64,
     /// The account's state at that time.
     pub portrait: AccountPortrait,
+    /// How many untracked posts of its timeline there was no room for.
+    pub posts_left_out: usize,
     pub task: CrowdTask,
 }
 
@@ -153,12 +166,12 @@ pub struct AccountPortrait {
     pub interests: Vec<(String, f64)>,
     /// The topic of its opinion (empty for any topic), and the opinion from -1 to 1.
     pub opinion: Option<(String, f64)>,
-    /// The latest tracked posts it has seen, and whether it reposted each.
+    /// All tracked posts it has seen, oldest first, and whether it reposted each.
     pub seen: Vec<(ShownPost, bool)>,
     /// The latest other posts it has read, oldest first. This is filled in only for [`CrowdTask::Answer`].
     pub read: Vec<ShownPost>,
-    /// The latest texts it wrote.
-    pub wrote: Vec<Arc<str>>,
+    /// The latest texts it wrote, and whether each is that of a tracked post.
+    pub wrote: Vec<(Arc<str>, bool)>,
 }
 
 /// A post as somebody sees it.
@@ -175,6 +188,8 @@ pub struct ShownPost {
     pub text: Option<Arc<str>>,
     /// The opinion it expresses.
     pub stance: Option<f64>,
+    /// It is a tracked post or a correction, which must be shown whole.
+    pub is_tracked: bool,
 }
 
 #[derive(Debug, Clone)]

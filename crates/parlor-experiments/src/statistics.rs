@@ -66,6 +66,12 @@ impl MeanEstimate {
         self.interval.unwrap_or((self.mean, self.mean))
     }
 
+    /// Whether the interval lies on one side of zero.
+    pub(crate) fn excludes_zero(&self) -> bool {
+        let (low, high) = self.ends();
+        low > 0.0 || high < 0.0
+    }
+
     /// How many decimals are shown: more for smaller values, and enough to keep the interval's ends apart.
     pub(crate) fn digits(&self) -> usize {
         let (low, high) = self.ends();

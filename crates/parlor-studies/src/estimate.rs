@@ -27,6 +27,8 @@ struct CallForecast {
     most: ModelSpending,
     kept: u64,
     for_people: u64,
+    /// The calls in whose prompts other posts or the persona give way.
+    shortened: u64,
 }
 
 struct StandIn {
@@ -49,6 +51,7 @@ impl StudyRespondents for StandIn {
                 (true, None, None) => {
                     let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
                     forecast.likely += model.spending(tokens);
+                    forecast.shortened += prompt.cuts.prompts_shortened as u64;
                     forecast.most += model.spending_max(&prompt);
                 }
             }
@@ -92,6 +95,7 @@ pub(super) async fn print(
     options: RunOptions,
     as_json: bool,
 ) -> anyhow::Result<()> {
+    journal.note_old_cuts();
     let stand_in = Arc::new(StandIn {
         choice,
         journal,
@@ -126,6 +130,7 @@ pub(super) async fn print(
             "tokens_out_max": most.tokens.written,
             "cost": is_priced.then_some(likely.cost),
             "cost_max": is_priced.then_some(most.cost),
+            "prompts_shortened": forecast.shortened,
             "kept": forecast.kept,
             "questions_to_people": forecast.for_people,
             "stops": cap,
@@ -146,6 +151,7 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
         most,
         kept,
         for_people,
+        shortened,
         ..
     } = *forecast;
 
@@ -168,6 +174,12 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
         )?;
     }
 
+    if shortened > 0 {
+        say(&format!(
+            "other posts or personas give way in {} prompts: raise 'prompt_tokens_max' under [thinking] to show more",
+            grouped(shortened)
+        ))?;
+    }
     if kept > 0 {
         say(&format!(
             "besides, {} replies are already stored and cost nothing",

@@ -6,7 +6,7 @@ use super::parquet::Parquet;
 use super::table_writer::{Csv, TableWriter, create};
 use anyhow::{Context, bail};
 use clap::ValueEnum;
-use parlor_experiments::report::{ModelDescription, ReplyOrigin, StudyReport};
+use parlor_experiments::report::{ConditionModelUse, ModelDescription, StudyReport};
 use parlor_experiments::tables::Table;
 use parlor_experiments::{Comparison, FinishedRun, Study};
 use parlor_model::hex::hex;
@@ -145,20 +145,19 @@ impl Export {
         Ok(())
     }
 
-    /// Writes the report, if requested. `models` are the names of the models that were asked.
+    /// Writes the report, if requested.
     pub(super) fn report(
         &mut self,
         study: &Study,
         comparison: &Comparison,
-        models: &[String],
-        origins: &[ReplyOrigin],
+        uses: &[ConditionModelUse],
         warnings: &[String],
     ) -> anyhow::Result<()> {
         let Some(report) = &self.report else {
             return Ok(());
         };
-        let description = ModelDescription::of(study, models);
-        let html = report.html(study, comparison, &description, origins, warnings);
+        let description = ModelDescription::of(study, uses);
+        let html = report.html(study, comparison, &description, uses, warnings);
         for (file, text) in [(REPORT, html), (DESCRIPTION, description.markdown())] {
             create(&self.dir.join(file))?.write_all(text.as_bytes())?;
             self.written.push(file.to_owned());

@@ -1,7 +1,7 @@
 //! `parlor experiment interview`: replays a run from its stored replies up to a given moment, and asks some of its
 //! accounts questions.
 
-use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared};
+use super::asking::{AnswerService, CapArgs, ReplyJournal, StudyModels, are_shared, fit};
 use super::runs::{self, StudyRespondents};
 use super::stop::StopSignal;
 use super::table_writer::as_text;
@@ -14,6 +14,7 @@ use parlor_experiments::questions::{
     AccountSample, AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, Respondents, Survey,
     SurveyQuestion,
 };
+use parlor_experiments::report::ConditionModelUse;
 use parlor_experiments::{Experiment, SurveyAnswer, millis};
 use parlor_server::flags::SettingsArgs;
 use serde_json::{Value, json};
@@ -180,6 +181,12 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let (condition, repeat) = runs::condition_and_repeat(&study, args.run - 1);
     let plan = &mut study.conditions[condition].experiment;
     (plan.surveys, plan.ends_with_survey) = (vec![args.survey(plan)?], true);
+    if let Some((_, needed)) = fit::too_large(plan) {
+        bail!(
+            "with the tracked posts, a question may need {needed} tokens, and a prompt has {}: shorten it, or write prompt_tokens_max = {needed} under [thinking] and run the experiment again with --resume",
+            plan.thinking.prompt_tokens_max
+        );
+    }
     let plan = Arc::new(plan.clone());
     let seed = study.seed_of(repeat);
 
@@ -219,6 +226,9 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let rows: Vec<_> = answers.iter().map(|one| row(args, &plan, one)).collect();
     append(&out.join(INTERVIEWS), &rows)?;
     print(args, &rows)?;
+    for warning in ConditionModelUse::warnings(&study, &service.uses()) {
+        eprintln!("warning: {warning}");
+    }
     service.stop.status("ask again")
 }
 

@@ -3,11 +3,11 @@
 use super::asking::AnswerService;
 use super::export::{COPY, FileDigest, MANIFEST};
 use super::read::Inputs;
-use super::runs;
+use super::{runs, summary};
 use anyhow::Context;
-use parlor_experiments::Study;
-use parlor_experiments::report::ReplyOrigin;
+use parlor_experiments::report::{PromptCuts, ReplyOrigin};
 use parlor_experiments::tables::Table;
+use parlor_experiments::{Comparison, ConditionReplies, Study};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::path::Path;
@@ -24,14 +24,27 @@ struct Manifest<'a> {
     /// The language models that answered.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     models: Vec<String>,
-    /// Their versions, and the days on which they were asked.
+    /// Their versions, the settings that they were sent, and the days on which they were asked.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     calls: Vec<ReplyOrigin>,
+    /// What happened under each condition, if a model or a person was asked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    conditions: Vec<ConditionRecord<'a>>,
     /// All effective settings, including defaults.
     study: &'a Study,
     results: Vec<FileDigest>,
     /// The column types of each table, which CSV does not record.
     columns: Map<String, Value>,
+}
+
+#[derive(Serialize)]
+struct ConditionRecord<'a> {
+    settings: Value,
+    calls: &'a [ReplyOrigin],
+    #[serde(flatten)]
+    cuts: PromptCuts,
+    #[serde(flatten)]
+    replies: Option<&'a ConditionReplies>,
 }
 
 /// Writes the manifest and a copy of the experiment's file.
@@ -41,6 +54,7 @@ pub(super) fn write(
     inputs: &Inputs,
     results: Vec<FileDigest>,
     service: &AnswerService,
+    comparison: &Comparison,
 ) -> anyhow::Result<()> {
     let mut columns = Map::new();
     for table in Table::all_of(study) {
@@ -49,13 +63,29 @@ pub(super) fn write(
         columns.insert(table.name().to_owned(), Value::Object(types.collect()));
     }
 
+    let uses = service.uses();
+    let origins = uses.iter().flat_map(|used| &used.origins);
+    let mut calls = Vec::from_iter(origins.cloned());
+    calls.sort_by_cached_key(|origin| format!("{origin:?}"));
+    calls.dedup();
+
+    let is_asked = uses.iter().any(|used| used.cuts.prompts > 0);
+    let conditions = uses.iter().enumerate().filter(|_| is_asked);
+    let conditions = conditions.map(|(condition, used)| ConditionRecord {
+        settings: summary::settings(study, condition),
+        calls: &used.origins,
+        cuts: used.cuts,
+        replies: comparison.replies(condition),
+    });
+
     let manifest = Manifest {
         parlor: env!("CARGO_PKG_VERSION"),
         inputs: inputs.iter().map(FileDigest::of).collect(),
         runs: runs::count(study),
         stopped: service.stop.reason().map(ToString::to_string),
         models: service.choice.names(),
-        calls: service.origins(),
+        calls,
+        conditions: conditions.collect(),
         study,
         results,
         columns,

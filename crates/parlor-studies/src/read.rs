@@ -1,6 +1,8 @@
 //! Reads an experiment's file and the files that it names.
 
+use super::asking::{fit, foreseen_warnings};
 use anyhow::Context;
+use parlor_dialect::llm::ModelSpec;
 use parlor_experiments::Study;
 use parlor_import::network::EdgeList;
 use parlor_model::world::check::{FileProblem, FileProblems};
@@ -32,6 +34,14 @@ pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
             print_notes(path, &study);
             for line in summaries(&study) {
                 eprintln!("{line}");
+            }
+            let models = study.plans().map(|plan| {
+                let spec = plan.thinking.model.as_deref().map(str::parse::<ModelSpec>);
+                let name = spec.and_then(|spec| Some(spec.ok()?.named()?.name()));
+                name.unwrap_or_default()
+            });
+            for warning in foreseen_warnings(&study, models) {
+                eprintln!("{name}: warning: {warning}");
             }
             Ok(Vec::new())
         }
@@ -113,7 +123,9 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
         Ok(bytes)
     };
 
-    let mut study = parlor_experiments::load(&text, &path.display().to_string(), &read);
+    let file = path.display().to_string();
+    let study = parlor_experiments::load(&text, &file, &read);
+    let mut study = study.and_then(|study| fit::check(&study, &text, &file).map(|()| study));
     if let Ok(study) = &mut study {
         add_dialect_texts(study, &read)?;
     }

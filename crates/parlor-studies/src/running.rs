@@ -12,6 +12,7 @@ use super::summary::{self, RunWarnings};
 use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
+use parlor_experiments::report::caveat;
 use parlor_experiments::{Comparison, Study};
 use parlor_server::flags::SettingsArgs;
 use std::num::NonZeroUsize;
@@ -107,6 +108,9 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
 
     let study = Arc::new(study);
     let choice = StudyModels::of(&study, flags, args.caps)?;
+    for warning in choice.warnings(&study) {
+        eprintln!("warning: {warning}");
+    }
     if args.estimate {
         let mut journal = ReplyJournal::default();
         if args.resume {
@@ -147,6 +151,7 @@ fn print_summary(
             "out": out,
             "posts": summary::posts(study, comparison),
             "differences": summary::differences(study, comparison),
+            "caveat": caveat(study, comparison),
             "asked": service.asked(),
             "stopped": service.stop.reason().map(|reason| reason.to_string()),
         });
@@ -224,21 +229,15 @@ async fn write(
     service.close().await?;
     ended?;
 
-    let origins = service.origins();
+    let uses = service.uses();
     let warnings = [
-        summary::reply_warnings(study, &origins),
         warnings.lines(study),
+        summary::reply_warnings(study, &comparison, &uses),
     ]
     .concat();
-    export.report(
-        study,
-        &comparison,
-        &service.choice.names(),
-        &origins,
-        &warnings,
-    )?;
+    export.report(study, &comparison, &uses, &warnings)?;
 
     let results = export.close(study, &comparison)?;
-    manifest::write(out, study, inputs, results, service)?;
+    manifest::write(out, study, inputs, results, service, &comparison)?;
     Ok((comparison, warnings))
 }

@@ -2,7 +2,7 @@
 
 use super::runs;
 use parlor_console::render::plural;
-use parlor_experiments::report::ReplyOrigin;
+use parlor_experiments::report::{ConditionModelUse, IN_DOUBT, caveat, unusable_replies};
 use parlor_experiments::{Comparison, CrowdEventKind, FinishedRun, MeanEstimate, Study};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -26,7 +26,7 @@ fn posted(comparison: &Comparison) -> impl Iterator<Item = (usize, &str)> {
     firsts.map(|(condition, measure, _)| (condition, measure.about.as_str()))
 }
 
-fn settings(study: &Study, condition: usize) -> Value {
+pub(super) fn settings(study: &Study, condition: usize) -> Value {
     let values = study.conditions[condition].values.iter().cloned();
     Value::Object(study.swept.iter().cloned().zip(values).collect())
 }
@@ -60,6 +60,7 @@ pub(super) fn differences(study: &Study, comparison: &Comparison) -> Vec<Value> 
             "measure": one.measure.name,
             "difference": figure(one.estimate),
             "p": one.estimate.p(),
+            "in_doubt": comparison.is_in_doubt(&one),
         })
     });
     entries.collect()
@@ -77,6 +78,7 @@ pub(super) fn lines(study: &Study, comparison: &Comparison, seconds: f64) -> Vec
         plan.length_ms / 3_600_000
     );
     let mut lines = vec![head];
+    lines.extend(caveat(study, comparison));
     lines.extend(post_lines(study, comparison));
     lines.extend(difference_lines(study, comparison));
     lines
@@ -140,7 +142,11 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
         }
         let about = &one.measure.about;
         let name = &one.measure.name;
-        lines.push(format!("  {about} {name}: {}", one.estimate.in_words()));
+        let mut line = format!("  {about} {name}: {}", one.estimate.in_words());
+        if comparison.is_in_doubt(one) {
+            line += &format!(" ({IN_DOUBT})");
+        }
+        lines.push(line);
     }
     if headlines.len() > DIFFERENCES_MAX {
         lines.push("the table 'differences' has the others".to_owned());
@@ -150,28 +156,20 @@ fn difference_lines(study: &Study, comparison: &Comparison) -> Vec<String> {
 
 pub(super) const SHARED_REPLIES: &str = "these replies are of an older version, in which repetitions shared them, so intervals may be far too narrow: run it again with --force, and without --replies";
 
-/// Returns warnings about the origins of the replies.
-pub(super) fn reply_warnings(study: &Study, origins: &[ReplyOrigin]) -> Vec<String> {
-    let mut warnings = Vec::new();
+/// Returns warnings about what the model was sent and what it replied, under each condition.
+pub(super) fn reply_warnings(
+    study: &Study,
+    comparison: &Comparison,
+    uses: &[ConditionModelUse],
+) -> Vec<String> {
+    // Without a sweep, the totals of `RunWarnings` say the same.
+    let unusable = unusable_replies(study, comparison).filter(|_| !study.swept.is_empty());
+    let mut warnings = Vec::from_iter(unusable);
     if study.shares_replies {
-        warnings.push(SHARED_REPLIES);
-    } else if study
-        .plans()
-        .all(|plan| plan.thinking.temperature.is_some())
-        && origins.iter().any(|one| one.temperature.is_none())
-    {
-        warnings.push("the model refused 'temperature' and used its own: take the setting out, or use another model");
+        warnings.push(SHARED_REPLIES.to_owned());
     }
-
-    let known = origins.iter().filter(|one| one.version.is_some());
-    if known.clone().any(|one| {
-        known
-            .clone()
-            .any(|other| one.model == other.model && one.version != other.version)
-    }) {
-        warnings.push("several versions of one model have answered: see 'calls' in manifest.json");
-    }
-    warnings.into_iter().map(str::to_owned).collect()
+    warnings.extend(ConditionModelUse::warnings(study, uses));
+    warnings
 }
 
 /// Warnings without which the results would be misleading.
@@ -256,10 +254,10 @@ impl RunWarnings {
             lines.push(format!("in {count} of {whole} runs {what}"));
         }
         if unreadable > 0 {
-            lines.push(format!("{unreadable} of {asked} replies could not be read and count as doing nothing: see replies.jsonl, or use another model"));
+            lines.push(format!("{unreadable} of {asked} replies could not be read and count as no action or answer: see replies.jsonl, or use another model"));
         }
         if refused > 0 {
-            lines.push(format!("{refused} of {asked} replies were refusals and count as doing nothing: see replies.jsonl"));
+            lines.push(format!("{refused} of {asked} replies were refusals and count as no action or answer: see replies.jsonl"));
         }
         if actions > 0 {
             lines.push(format!("{actions} actions in other replies were not understood and are left out: see 'unreadable-action' in the table 'decisions'"));

@@ -331,3 +331,77 @@ async fn each_repetition_makes_its_own_calls_unless_the_results_are_from_an_olde
             .contains("repetitions shared them")
     );
 }
+
+#[tokio::test]
+async fn a_long_tracked_post_is_refused_or_shown_whole() {
+    let town = ThinkingTown::new().await;
+    let ending = " And so they say, again and again.".repeat(50) + " The water is SAFE";
+    town.change(
+        "town.toml",
+        "forget names.",
+        &format!("forget names.{ending}"),
+    );
+    let checked = parlor(town.dir.path(), &["check", "town.toml"]).await;
+    assert_eq!(checked.code, Some(1));
+    assert_eq!((town.run(&[]).await.code, town.model.count()), (Some(1), 0));
+
+    let (_, remedy) = checked.err.split_once("(write ").unwrap();
+    let (setting, _) = remedy.split_once(" under").unwrap();
+    town.change("town.toml", "calls_max = 2_000", setting);
+    town.change(
+        "town.toml",
+        "repost = 0.2",
+        "repost = 0.2\nposts_per_hour = 2",
+    );
+    let ended = town.run(&["--repeats=1"]).await;
+    assert!(
+        ended.err.contains("raise 'prompt_tokens_max'"),
+        "{}",
+        ended.err
+    );
+    assert!(town.text("town/report.html").contains("Posts shortened"));
+
+    let mut showing = town.model.requests();
+    showing.retain(|asked| asked.user.contains("They say the"));
+    assert!(!showing.is_empty());
+    assert!(showing.iter().all(|asked| asked.user.contains(&ending)));
+}
+
+#[tokio::test]
+async fn the_results_record_the_settings_that_were_sent() {
+    let mut town = ThinkingTown::new().await;
+    let key = format!("ANTHROPIC_API_KEY={FAKE_KEY}\n");
+    fs::write(town.dir.path().join(".env"), key).unwrap();
+    town.llm = format!(
+        "--llm=anthropic:mock@{}",
+        town.model.url(Provider::Anthropic)
+    );
+    let sweep = r#""interventions.correction.at" = ["never", "0"]"#;
+    town.change("town.toml", sweep, r#""thinking.temperature" = [1.0, 1.8]"#);
+
+    let warning = "don't differ in what the model is sent";
+    assert!(town.run(&["--estimate"]).await.err.contains(warning));
+    town.summary(&["--repeats=1"]).await;
+    let sent = town.model.requests().into_iter();
+    let sent =
+        sent.map(|asked| ["temperature", "max_tokens"].map(|key| asked.body[key].to_string()));
+    let replies = town.text("town/replies.jsonl");
+    let recorded = replies.lines().map(|line| {
+        let reply: Value = serde_json::from_str(line).unwrap();
+        ["temperature", "tokens_out_max"].map(|key| reply[key].to_string())
+    });
+    assert_eq!(BTreeSet::from_iter(sent), BTreeSet::from_iter(recorded));
+
+    let replayed = town
+        .run(&["--repeats=1", "--replies=town", "--out=again"])
+        .await;
+    assert!(replayed.err.contains(warning), "{}", replayed.err);
+    assert_eq!(
+        town.manifest("again")["conditions"][1]["calls"][0]["temperature"],
+        1.0
+    );
+    assert!(
+        town.text("again/report.html")
+            .contains("is sent to anthropic:mock as 1.")
+    );
+}

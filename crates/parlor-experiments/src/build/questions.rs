@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 
 /// The default time from reading to acting, in simulated milliseconds.
 const TAKES_MS: u64 = 600_000;
+/// The default size of a prompt, in tokens.
+const PROMPT_TOKENS: u32 = 800;
 /// The default time to wait for a person, in milliseconds.
 const WAIT_MS: u64 = 300_000;
 /// Maximum number of answers in a run.
@@ -83,6 +85,7 @@ impl Builder<'_> {
             frame: table.frame,
             language: table.language,
             opinion_question: table.opinion_question,
+            prompt_tokens_max: table.prompt_tokens_max.unwrap_or(PROMPT_TOKENS),
             takes_ms: takes.unwrap_or(TAKES_MS),
             price: table.price,
             calls_max: table.calls_max,

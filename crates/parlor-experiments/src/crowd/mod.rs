@@ -19,6 +19,7 @@ use foldhash::HashMap;
 use opinions::Opinions;
 use parlor_engine::settings::feed::{Feed, Reaction};
 use parlor_model::Dice;
+pub(crate) use portrait::INTERESTS_MAX;
 use ranking::PostScorer;
 use reading::OfferedPosts;
 use std::sync::Arc;

@@ -5,13 +5,12 @@
 
 use super::{Crowd, PostEvent};
 use crate::questions::{AccountPortrait, ShownPost};
+use std::sync::Arc;
 
 /// Maximum number of interests named in a portrait.
-const INTERESTS_MAX: usize = 5;
+pub(crate) const INTERESTS_MAX: usize = 5;
 /// Interests weaker than this are not mentioned.
 const INTEREST_MIN: f64 = 0.2;
-/// How many tracked posts an account remembers.
-const SEEN_MAX: usize = 3;
 
 impl Crowd<'_> {
     pub(crate) fn portrait(&self, account: u32) -> AccountPortrait {
@@ -30,8 +29,23 @@ impl Crowd<'_> {
             opinion: opinion.map(|opinion| (topic.unwrap_or_default(), opinion)),
             seen: self.remembered(account),
             read: Vec::new(),
-            wrote: self.wrote.get(&account).cloned().unwrap_or_default(),
+            wrote: self.written(account),
         }
+    }
+
+    fn written(&self, account: u32) -> Vec<(Arc<str>, bool)> {
+        let posts = self.plan.posts.iter().zip(&self.outcome.posts);
+        let own = posts.filter(|(_, result)| result.author == Some(account));
+        let mut tracked = Vec::from_iter(own.map(|(post, _)| post.text.as_str()));
+
+        let mut texts = Vec::new();
+        for text in self.wrote.get(&account).into_iter().flatten() {
+            // An author who repeats the words of their tracked post makes an ordinary post.
+            let place = tracked.iter().position(|one| *one == &**text);
+            let is_tracked = place.map(|place| tracked.swap_remove(place)).is_some();
+            texts.push((Arc::clone(text), is_tracked));
+        }
+        texts
     }
 
     fn strongest_interests(&self, account: u32) -> Vec<(String, f64)> {
@@ -53,8 +67,7 @@ impl Crowd<'_> {
             .filter_map(|index| Some((self.trackers[index].post?, index)))
             .collect();
         seen.sort_unstable();
-        let latest = seen[seen.len().saturating_sub(SEEN_MAX)..].iter();
-        latest
+        seen.iter()
             .map(|(post, index)| (self.post_in_words(*post), self.has_shared(account, *index)))
             .collect()
     }
@@ -98,6 +111,7 @@ impl Crowd<'_> {
             topic: self.plan.topics[usize::from(post.topic)].clone(),
             text: self.words.get(&number).cloned(),
             stance: self.opinions.as_ref().and_then(|all| all.stance(number)),
+            is_tracked: post.tracked.is_some(),
         }
     }
 }

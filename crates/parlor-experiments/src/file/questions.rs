@@ -37,6 +37,10 @@ pub(crate) struct ThinkingTable {
     /// they have read opinions. The answer becomes their opinion. Default: the rules move it.
     #[schemars(with = "String", length(min = 1, max = 600))]
     pub(crate) opinion_question: Option<String>,
+    /// The size of a prompt, in tokens. Tracked posts and questions are always shown whole; other posts and personas
+    /// are shortened to fit. Default: 800.
+    #[schemars(with = "u32", range(min = 100, max = 10_000_000))]
+    pub(crate) prompt_tokens_max: Option<u32>,
     /// Simulated time from reading to acting. What is read within it is asked at once. Default: "10m".
     #[schemars(with = "String")]
     pub(crate) takes: Option<String>,

@@ -2,6 +2,33 @@
 
 use crate::plan::{Study, text_of};
 
+/// A sentence lists figures for at most this many conditions.
+const LISTED_MAX: usize = 16;
+
+/// Turns a clause that begins with an ASCII letter into a sentence.
+pub(super) fn sentence(clause: &str) -> String {
+    let (first, rest) = clause.split_at(1);
+    format!("{}{rest}.", first.to_uppercase())
+}
+
+/// `3 of 10 with no correction; 0 of 10 with the correction`
+pub(super) fn by_condition(
+    study: &Study,
+    mut figures: impl Iterator<Item = (usize, String)>,
+) -> String {
+    let with_name = |(condition, figure)| {
+        if study.swept.is_empty() {
+            return figure;
+        }
+        format!("{figure} with {}", condition_name(study, condition))
+    };
+    let mut listed = Vec::from_iter(figures.by_ref().take(LISTED_MAX).map(with_name));
+    if figures.next().is_some() {
+        listed.push("manifest.json has the other conditions".to_owned());
+    }
+    listed.join("; ")
+}
+
 /// `no correction and a random network`
 pub(super) fn condition_name(study: &Study, condition: usize) -> String {
     if study.swept.is_empty() {

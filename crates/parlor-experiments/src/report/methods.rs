@@ -1,116 +1,200 @@
-//! Generates a methods paragraph for a paper.
+//! Generates a methods paragraph for a paper, from the effective settings and from what happened in the runs.
 
-use super::conditions::condition_name;
-use super::odd::{network, sample};
-use crate::plan::Study;
+use super::conditions::{condition_name, sentence};
+use super::missing::{caveat, unusable_replies};
+use super::model_use::{
+    ConditionModelUse, changed_temperatures, cuts_in_words, idle_sweep, models_in_words,
+};
+use super::odd::{
+    behaviour, first_with, network, recommender, sample, surveys, time, treatment, varied,
+};
+use crate::comparison::Comparison;
+use crate::measures::outcome;
+use crate::plan::{Experiment, Study};
 use indexmap::IndexSet;
+use parlor_engine::settings::feed::By;
 use parlor_model::text::grouped;
-use serde::{Deserialize, Serialize};
 
-/// Records which model gave a reply, with what settings and when. Results from older versions record only the model.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
-pub struct ReplyOrigin {
-    /// As the user named it.
-    pub model: String,
-    /// As the provider reported it.
-    pub version: Option<String>,
-    /// The day of the call, in UTC.
-    pub date: Option<String>,
-    /// As it was sent; `None` for the provider's default.
-    pub temperature: Option<f64>,
-}
+/// More groups than this are only counted.
+const GROUPS_NAMED_MAX: usize = 8;
 
-/// `runs` is the number of runs that finished.
-pub(super) fn paragraph(study: &Study, runs: u32, origins: &[ReplyOrigin]) -> String {
+pub(super) fn paragraph(
+    study: &Study,
+    comparison: &Comparison,
+    uses: &[ConditionModelUse],
+) -> String {
     let plan = &study.conditions[0].experiment;
-    let mut sentences = vec![
-        format!(
-            "We simulated {} accounts of a social network for {} h with Parlor {} (seed {}).",
-            grouped(plan.accounts),
-            plan.length_ms / 3_600_000,
-            env!("CARGO_PKG_VERSION"),
-            study.seed
-        ),
-        network(plan),
-        format!(
-            "An account of ordinary activity posted {} and read {} times an hour, and saw up to {} posts each time.",
-            plan.feed.posts_per_hour, plan.feed.reads_per_hour, plan.feed.sees
-        ),
-    ];
+    let mut sentences = Vec::from_iter(caveat(study, comparison).as_deref().map(sentence));
+    sentences.push(format!(
+        "We simulated {} accounts of a social network for {} with Parlor {} (seed {}).",
+        grouped(plan.accounts),
+        time(plan.length_ms),
+        env!("CARGO_PKG_VERSION"),
+        study.seed
+    ));
 
-    sentences.push(if plan.thinking.who.is_nobody() {
-        "Accounts reacted by fixed rules.".to_owned()
-    } else {
-        format!(
-            "A language model decided and wrote for {}; any others reacted by fixed rules.",
-            sample(plan, &plan.thinking.who)
-        )
-    });
-    sentences.extend(
-        plan.participants
-            .iter()
-            .map(|people| format!("People decided for {}.", sample(plan, &people.who))),
-    );
+    sentences.extend([population(plan), network(plan)]);
+    sentences.extend(feed(study));
+    sentences.extend(behaviour(study));
+    sentences.extend(deciders(study));
 
-    if let Some(rules) = &plan.behaviour.opinion {
-        let except = if plan.thinking.opinion_question.is_some() {
-            ", except that thinking accounts stated theirs after reading"
-        } else {
-            ""
-        };
-        sentences.push(format!(
-            "Opinions moved by bounded confidence (bound {}, rate {}){except}.",
-            rules.confidence, rules.rate
-        ));
-    }
+    sentences.extend(treatment(study));
+    sentences.extend(surveys(plan));
+    sentences.extend(conditions(study));
 
-    let conditions = study.conditions.len();
-    if conditions > 1 {
-        let names =
-            Vec::from_iter((0..conditions).map(|one| condition_name(study, one))).join("; ");
-        sentences.push(format!("These are the settings of the first of {conditions} conditions ({names}), which shared their random numbers within a repetition."));
-    }
-
-    sentences.extend(models(study, origins));
-    if study.repeats == 1 {
-        sentences.push("There was one repetition, so no intervals are given.".to_owned());
-    } else {
-        let tests = if conditions > 1 {
-            ", and two-sided paired t-tests without correction for multiple comparisons"
-        } else {
-            ""
-        };
-        sentences.push(format!("We report means over {} repetitions ({runs} finished runs in all) with 95% confidence intervals by Student's t{tests}.", study.repeats));
-    }
+    sentences.extend(models(study, uses));
+    sentences.extend(prompts(study, uses));
+    sentences.extend(replies(study, comparison));
+    sentences.extend(analysis(study, comparison.runs));
     sentences.join(" ")
 }
 
-fn models(study: &Study, origins: &[ReplyOrigin]) -> Option<String> {
-    origins.first()?;
-    let models = origins.iter().map(|one| {
-        let version = one.version.as_deref().unwrap_or("not reported");
-        let temperature = one.temperature.map(|it| format!(", temperature {it}"));
-        format!(
-            "{} (version {version}{})",
-            one.model,
-            temperature.unwrap_or_default()
-        )
+fn population(plan: &Experiment) -> String {
+    let count = plan.groups.len();
+    let has_own_groups = plan.roster.as_ref().is_some_and(|it| !it.groups.is_empty());
+    let whole: f64 = plan.groups.iter().map(|group| group.share).sum();
+    let names = plan.groups.iter().map(|group| {
+        if has_own_groups {
+            return group.name.clone();
+        }
+        format!("{} {:.0}%", group.name, 100.0 * group.share / whole)
     });
-    let models = Vec::from_iter(models.collect::<IndexSet<_>>()).join(", ");
+    let groups = match count {
+        1 => "one group".to_owned(),
+        _ if count > GROUPS_NAMED_MAX => format!("{count} groups"),
+        _ => format!("{count} groups ({})", Vec::from_iter(names).join(", ")),
+    };
 
-    let dates = origins.iter().filter_map(|one| one.date.as_ref());
+    match plan.roster {
+        Some(_) => format!("Their profiles were read from a file, and they formed {groups}."),
+        None => format!("They were generated anew for each repetition, in {groups}."),
+    }
+}
+
+fn feed(study: &Study) -> Vec<String> {
+    let feed = &study.conditions[0].experiment.feed;
+    let kind = match feed.by {
+        By::Time => "a chronological feed",
+        By::Interest => "a feed ranked by a recommender",
+    };
+    let mut sentences = vec![format!(
+        "An account of ordinary activity posted {} and read {} times an hour, and saw up to {} posts each time, in {kind}.",
+        feed.posts_per_hour, feed.reads_per_hour, feed.sees
+    )];
+
+    let ranked = first_with(study, |plan| plan.feed.by == By::Interest);
+    sentences
+        .extend(ranked.map(|(plan, label)| {
+            format!("A reader had unread posts from those they followed, and was shown{label} posts chosen {}.", recommender(plan))
+        }));
+    sentences.push(format!(
+        "Under the rules, a reader's chance to repost a post was {}, to reply {}, to like it {} and to follow its author {}, each times 1 + i, \
+         and to unfollow {} times 1 - i, where i is their interest in the post, from -1 to 1.",
+        feed.repost, feed.reply, feed.like, feed.follow, feed.unfollow
+    ));
+    sentences
+}
+
+fn deciders(study: &Study) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if let Some((plan, label)) = first_with(study, |plan| !plan.thinking.who.is_nobody()) {
+        sentences.push(format!(
+            "A language model decided and wrote for {}{label}; any others reacted by the rules.",
+            sample(plan, &plan.thinking.who)
+        ));
+        sentences.extend(plan.thinking.opinion_question.iter().map(|text| {
+            format!("After reading, these accounts stated their opinion by answering \"{text}\" (1 to 5).")
+        }));
+    }
+
+    let plan = &study.conditions[0].experiment;
+    let people = plan.participants.iter();
+    sentences.extend(people.map(|it| format!("People decided for {}.", sample(plan, &it.who))));
+    if sentences.is_empty() {
+        sentences.push("All accounts reacted by these rules.".to_owned());
+    }
+    sentences
+}
+
+fn conditions(study: &Study) -> Vec<String> {
+    let mut sentences = varied(study);
+    let count = study.conditions.len();
+    if count > 1 {
+        sentences.push(format!(
+            "The {count} conditions shared their random numbers within a repetition; unless stated, the settings above are those of the first, with {}.",
+            condition_name(study, 0)
+        ));
+    }
+    sentences
+}
+
+fn models(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
+    let Some(models) = models_in_words(uses) else {
+        return Vec::new();
+    };
+    let origins = uses.iter().flat_map(|one| &one.origins);
+    let dates = origins.filter_map(|one| one.date.as_ref());
     let when = match dates.clone().min().zip(dates.max()) {
         Some((first, last)) if first == last => format!(" on {first}"),
         Some((first, last)) => format!(" between {first} and {last}"),
         None => String::new(),
     };
 
+    let mut clauses = vec![format!(
+        "replies, including any to surveys, came from {models}{when}"
+    )];
+    clauses.extend(changed_temperatures(study, uses));
+    clauses.extend(idle_sweep(study, uses));
     let drawn = if study.shares_replies {
-        "Repetitions shared replies, so intervals may be too narrow"
+        "repetitions shared replies, so intervals may be too narrow"
     } else {
-        "Each repetition drew its own replies"
+        "each repetition drew its own replies"
     };
+    clauses.push(drawn.to_owned());
+    clauses.iter().map(|clause| sentence(clause)).collect()
+}
+
+fn prompts(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
+    uses.iter()
+        .find(|one| !one.origins.is_empty() || one.cuts.prompts_shortened > 0)?;
+    let sizes = study.plans().map(|plan| plan.thinking.prompt_tokens_max);
+    let sizes: IndexSet<_> = sizes.map(grouped).collect();
+    let cuts = cuts_in_words(study, uses);
     Some(format!(
-        "Replies, including any to surveys, came from {models}{when}. {drawn}; refusals and unreadable replies counted as no action or answer."
+        "A prompt had at most {} tokens; {}.",
+        Vec::from_iter(sizes).join(" or "),
+        cuts.as_deref().unwrap_or("nothing had to be shortened")
     ))
+}
+
+fn replies(study: &Study, comparison: &Comparison) -> Option<String> {
+    let mut replies = comparison.replies.values();
+    replies.find(|one| one.all().asked > 0)?;
+    Some(match unusable_replies(study, comparison) {
+        Some(counts) => format!(
+            "{} Such a decision had no effect, and a survey's figures are among those who answered.",
+            sentence(&counts)
+        ),
+        None => "No reply was unreadable, refused or missing.".to_owned(),
+    })
+}
+
+/// `runs` is the number of runs that finished.
+fn analysis(study: &Study, runs: u32) -> Vec<String> {
+    let mut sentences = Vec::from_iter(outcome(study).map(|(_, title)| {
+        let (first, rest) = title.split_at(1);
+        format!("The outcome was the {}{rest}.", first.to_lowercase())
+    }));
+
+    if study.repeats == 1 {
+        sentences.push("There was one repetition, so no intervals are given.".to_owned());
+    } else {
+        let tests = if study.conditions.len() > 1 {
+            ", and two-sided paired t-tests without correction for multiple comparisons"
+        } else {
+            ""
+        };
+        sentences.push(format!("We report means over {} repetitions ({runs} finished runs in all) with 95% confidence intervals by Student's t{tests}.", study.repeats));
+    }
+    sentences
 }

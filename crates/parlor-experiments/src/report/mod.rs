@@ -5,11 +5,14 @@ mod chart;
 mod conditions;
 mod markup;
 mod methods;
+mod missing;
+mod model_use;
 mod network;
 mod odd;
 mod results;
 
-pub use methods::ReplyOrigin;
+pub use missing::{IN_DOUBT, caveat, unusable_replies};
+pub use model_use::{ConditionModelUse, PromptCuts, ReplyOrigin};
 pub use odd::ModelDescription;
 
 use crate::comparison::Comparison;
@@ -50,7 +53,7 @@ impl StudyReport {
         study: &Study,
         comparison: &Comparison,
         description: &ModelDescription,
-        origins: &[ReplyOrigin],
+        uses: &[ConditionModelUse],
         warnings: &[String],
     ) -> String {
         let name = study.name.as_str();
@@ -60,11 +63,13 @@ impl StudyReport {
             &study.about
         });
         let results = StudyResults::new(study, comparison);
+        let prompts = model_use::cut_tables(study, uses);
+        let replies = missing::reply_tables(study, comparison);
         let warning = |one| format!("<p class=\"warning\"><b>Note:</b> {}.</p>\n", escape(one));
         let methods = format!(
             "<p class=\"soft\">Click the paragraph to select it.</p><p class=\"methods panel\">{}</p>\n\
              <details><summary>The whole model, by the ODD protocol</summary>{}</details>",
-            escape(methods::paragraph(study, comparison.runs, origins)),
+            escape(methods::paragraph(study, comparison, uses)),
             description.html()
         );
 
@@ -79,6 +84,10 @@ impl StudyReport {
             warnings.iter().map(warning).collect(),
             section("Results", &results.means()),
             section("Who answered", &results.turnout()),
+            section(
+                "Prompts and replies",
+                &grid(prompts.into_iter().chain(replies)),
+            ),
             section("Differences between conditions", &results.differences()),
             section("Over time", &results.over_time()),
             section("Methods", &methods),

@@ -3,6 +3,7 @@
 use super::chart;
 use super::conditions::condition_name;
 use super::markup::{grid, table};
+use super::missing::{IN_DOUBT, caveat};
 use crate::comparison::{Comparison, PairedDifference};
 use crate::file::Measure;
 use crate::measures::{questions, titles};
@@ -109,8 +110,11 @@ impl<'a> StudyResults<'a> {
             ),
             Some(_) => format!("From {} repetitions of a simulated crowd.", estimate.n),
         };
-        let text =
-            format!("<div><p class=\"finding\">{sentence}.</p><p class=\"soft\">{basis}</p></div>");
+        let caveat = caveat(self.study, self.comparison);
+        let but = caveat.map_or_else(String::new, |it| format!(", but {}", escape(it)));
+        let text = format!(
+            "<div><p class=\"finding\">{sentence}{but}.</p><p class=\"soft\">{basis}</p></div>"
+        );
         Some(grid([text, self.chart(measure, title)]))
     }
 
@@ -185,11 +189,14 @@ impl<'a> StudyResults<'a> {
                     Some(p) => format!("{p:.3}"),
                     None => "–".to_owned(),
                 };
-                let name = format!(
+                let mut name = format!(
                     "{}, against {}",
                     self.name(one.condition),
                     self.name(one.against)
                 );
+                if self.comparison.is_in_doubt(one) {
+                    name += &format!(" ({IN_DOUBT})");
+                }
                 (
                     name,
                     vec![one.estimate.in_words(), one.estimate.n.to_string(), p],
@@ -235,7 +242,7 @@ fn difference_in_words(estimate: &MeanEstimate, baseline: &str) -> String {
     let mean = estimate.mean;
     let digits = estimate.digits();
     let (low, high) = estimate.ends();
-    if low <= 0.0 && high >= 0.0 {
+    if !estimate.excludes_zero() {
         let mean = format!("{mean:+.digits$}").replace('-', "−");
         return format!(
             "was <b>not clearly different</b> from that with {baseline} ({mean}; {})",

@@ -8,12 +8,11 @@ use super::{RunStop, Simulation};
 use crate::crowd::PostEvent;
 use crate::outcome::DecisionRecord;
 use crate::questions::{
-    AccountKind, AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderAction, ReaderDeed,
+    AccountKind, CrowdAnswer, CrowdQuestion, CrowdTask, OPINION_SCALE, ReaderAction, ReaderDeed,
+    timeline_posts_max,
 };
 use std::collections::VecDeque;
 
-/// Maximum number of posts shown in one question.
-const SHOWN_MAX: u32 = 10;
 /// Maximum number of questions in one batch.
 pub(super) const BATCH_MAX: usize = 4_096;
 
@@ -73,6 +72,7 @@ impl Simulation<'_> {
             participant: self.deliberation.participants.binary_search(&account).ok(),
             at_ms: self.now_ms,
             portrait,
+            posts_left_out: 0,
             task,
         }
     }
@@ -83,16 +83,17 @@ impl Simulation<'_> {
     }
 
     pub(super) fn ask_to_read(&mut self, account: u32) {
-        let sees = self.crowd.rules().sees.min(SHOWN_MAX);
+        let sees = self.crowd.rules().sees;
         self.crowd
             .timeline(account, sees, self.now_ms, &mut self.shown);
         if self.shown.is_empty() {
             return;
         }
 
-        let acts = self.shown.clone();
+        let acts = self.posts_with_room();
         // Capture the account's portrait before it sees these posts.
         let mut question = self.question(account, CrowdTask::Write(String::new()));
+        question.posts_left_out = self.shown.len() - acts.len();
         let posts: Vec<_> = acts.iter().map(|act| self.crowd.shown(*act)).collect();
         let has_opinions = posts.iter().any(|post| post.stance.is_some());
         self.crowd.outcome.shown_to_thinking += posts.len();
@@ -115,12 +116,23 @@ impl Simulation<'_> {
             .as_ref()
             .filter(|_| has_opinions)
         {
-            let question = self.question(
-                account,
-                CrowdTask::Answer(text.clone(), AnswerForm::Scale(1, 5)),
-            );
+            let question = self.question(account, CrowdTask::Answer(text.clone(), OPINION_SCALE));
             self.open(account, DecisionSubject::Opinion, question);
         }
+    }
+
+    fn is_tracked(&self, act: &PostEvent) -> bool {
+        self.crowd.posts[act.post as usize].tracked.is_some()
+    }
+
+    /// The posts of the current timeline that a prompt has room for: all tracked ones, and the first of the others.
+    fn posts_with_room(&self) -> Vec<PostEvent> {
+        let tracked = self.shown.iter().filter(|act| self.is_tracked(act)).count();
+        let room = timeline_posts_max(self.plan.thinking.prompt_tokens_max);
+        let mut free_slots = tracked..room;
+        let mut acts = self.shown.clone();
+        acts.retain(|act| self.is_tracked(act) || free_slots.next().is_some());
+        acts
     }
 
     /// Queues a decision, unless it would take effect after the run ends.
@@ -159,6 +171,7 @@ impl Simulation<'_> {
         };
 
         let before = all.records.len();
+        let is_on_tracked = matches!(&decision.subject, DecisionSubject::Timeline(acts) if acts.iter().any(|act| self.is_tracked(act)));
         match (decision.subject, answer) {
             (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
                 self.act(&record, &acts, actions)
@@ -194,6 +207,11 @@ impl Simulation<'_> {
             _ => {}
         }
 
+        let outcome = &mut self.crowd.outcome;
+        outcome.decided.count(record.action);
+        if is_on_tracked {
+            outcome.decided_on_tracked.count(record.action);
+        }
         if self.deliberation.records.len() == before {
             self.deliberation.records.push(record);
         }

@@ -4,6 +4,7 @@
 
 mod behaviour;
 mod debate;
+mod methods;
 mod profiles;
 mod report;
 mod thinking;

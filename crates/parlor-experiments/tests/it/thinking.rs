@@ -102,3 +102,43 @@ fn a_stopped_run_keeps_the_events_so_far() {
     assert!(part.is_stopped && !whole.is_stopped && part.ended_ms < whole.ended_ms);
     assert!(!part.events.is_empty() && whole.events.starts_with(&part.events));
 }
+
+/// Notes the most posts that a timeline showed, and how many were left out of all of them.
+#[derive(Default)]
+struct TimelineCounter {
+    shown_max: Cell<usize>,
+    left_out: Cell<usize>,
+}
+
+impl Respondents for TimelineCounter {
+    fn answer(&self, questions: &[CrowdQuestion]) -> Option<Vec<CrowdAnswer>> {
+        for question in questions {
+            if let CrowdTask::Read { posts, .. } = &question.task {
+                self.shown_max.set(self.shown_max.get().max(posts.len()));
+                self.left_out
+                    .set(self.left_out.get() + question.posts_left_out);
+            }
+        }
+        Some(vec![CrowdAnswer::Actions(Vec::new()); questions.len()])
+    }
+}
+
+#[test]
+fn a_timeline_that_is_too_long_for_a_prompt_loses_only_untracked_posts() {
+    let run = |prompt_tokens_max: u32| {
+        let study = study(&format!(
+            "experiment = {{ name = 'x', hours = 6 }}\npopulation.accounts = 100\n\
+             feed = {{ by = 'time', posts_per_hour = 5, reads_per_hour = 1, sees = 64, repost = 0 }}\n\
+             posts = [{{ name = 'news', at = '1h', who = 'most-followed' }}]\n\
+             thinking = {{ share = 0.2, prompt_tokens_max = {prompt_tokens_max} }}"
+        ));
+        let counter = TimelineCounter::default();
+        let outcome = study.conditions[0].experiment.run(7, &counter).unwrap();
+        let reached = outcome.posts[0].reached;
+        (reached, counter.shown_max.get(), counter.left_out.get())
+    };
+
+    let (reached, shown_max, left_out) = run(800);
+    assert!(reached > 0 && shown_max == 10 && left_out > 0);
+    assert_eq!(run(8_000), (reached, 64, 0));
+}

@@ -1,6 +1,7 @@
 //! Which language model answers under each condition, at what price and within which caps.
 
 use super::caps::{CapArgs, ModelSpending};
+use super::foreseen::foreseen_warnings;
 use super::journal::{PERSON, ReplyJournal, ReplyKey};
 use super::prompt::CrowdPrompt;
 use anyhow::{Context, bail, ensure};
@@ -135,10 +136,19 @@ impl StudyModels {
         Ok(())
     }
 
+    pub(super) fn conditions(&self) -> usize {
+        self.models.len()
+    }
+
     /// The distinct names of the models that are asked.
     pub(crate) fn names(&self) -> Vec<String> {
         let names: BTreeSet<_> = self.asked().map(|model| model.name.clone()).collect();
         names.into_iter().filter(|name| !name.is_empty()).collect()
+    }
+
+    /// The warnings that are known before any call.
+    pub(crate) fn warnings(&self, study: &Study) -> Vec<String> {
+        foreseen_warnings(study, self.models.iter().map(|model| model.name.clone()))
     }
 
     pub(crate) fn is_priced(&self) -> bool {

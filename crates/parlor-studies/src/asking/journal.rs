@@ -2,6 +2,7 @@
 //! killed process only loses those in flight.
 
 use super::caps::ModelSpending;
+use super::foreseen::temperature_sent;
 use super::prompt::CrowdPrompt;
 use anyhow::{Context, bail, ensure};
 use parlor_console::output::{unreadable, unwritable};
@@ -65,8 +66,6 @@ struct StoredReply<'a> {
     prompt: Cow<'a, str>,
     #[serde(default)]
     schema: Cow<'a, str>,
-    #[serde(default)]
-    tokens_out_max: u32,
     reply: Cow<'a, str>,
     tokens_in: u64,
     tokens_out: u64,
@@ -75,6 +74,16 @@ struct StoredReply<'a> {
     tokens_cached: u64,
     #[serde(default, skip_serializing_if = "is_zero")]
     tokens_cache_written: u64,
+}
+
+/// Older versions recorded the settings that they wanted. The temperature that they sent follows from the provider,
+/// but the limit of the reply may have been any other.
+fn as_sent(mut origin: ReplyOrigin) -> ReplyOrigin {
+    if origin.schema_sent.is_none() {
+        origin.temperature = temperature_sent(&origin.model, origin.temperature);
+        origin.tokens_out_max = None;
+    }
+    origin
 }
 
 fn is_zero(tokens: &u64) -> bool {
@@ -97,6 +106,8 @@ struct JournalFile {
     entries: HashMap<ReplyKey, JournalEntry>,
     /// Calls and tokens per model at the time the file was read; cost is not included.
     spent: BTreeMap<String, ModelSpending>,
+    /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
+    has_old_cuts: bool,
 }
 
 impl JournalFile {
@@ -107,6 +118,7 @@ impl JournalFile {
         let mut entries = HashMap::new();
         let mut end = 0;
         let mut damaged = 0;
+        let mut has_old_cuts = false;
         let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
         let failed = || unreadable(&path);
         while lines.read_until(b'\n', &mut line).with_context(failed)? > 0 && line.ends_with(b"\n")
@@ -122,8 +134,11 @@ impl JournalFile {
                     });
                     *spent.entry(stored.origin.model.clone()).or_default() += spending;
                 }
+                has_old_cuts |= stored.origin.model != PERSON
+                    && stored.origin.schema_sent.is_none()
+                    && (stored.prompt.contains('…') || stored.system.contains('…'));
                 let entry = JournalEntry {
-                    origin: stored.origin,
+                    origin: as_sent(stored.origin),
                     reply: stored.reply.into_owned(),
                     start: end,
                     length: line.len(),
@@ -150,6 +165,7 @@ impl JournalFile {
             end,
             entries,
             spent,
+            has_old_cuts,
         })
     }
 
@@ -185,8 +201,6 @@ impl JournalFile {
 pub(crate) struct ReplyJournal {
     own: Option<JournalFile>,
     borrowed: Option<JournalFile>,
-    /// Where the replies that were used came from.
-    origins: Vec<ReplyOrigin>,
 }
 
 impl ReplyJournal {
@@ -247,24 +261,25 @@ impl ReplyJournal {
                 &other.line(entry)?,
             )?;
         }
-        self.note_use(key);
         Ok(self.get(key).map(str::to_owned))
     }
 
-    fn note_use(&mut self, key: &ReplyKey) {
-        if let Some(entry) = self.own.as_ref().and_then(|own| own.entries.get(key))
-            && entry.origin.model != PERSON
-            && !self.origins.contains(&entry.origin)
-        {
-            self.origins.push(entry.origin.clone());
-        }
+    /// Where a model's reply in these results came from.
+    pub(super) fn origin(&self, key: &ReplyKey) -> Option<&ReplyOrigin> {
+        let entry = self.own.as_ref()?.entries.get(key)?;
+        Some(&entry.origin).filter(|origin| origin.model != PERSON)
     }
 
-    /// Returns the origins of the replies that were used, in an order that doesn't depend on when they arrived.
-    pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
-        let mut origins = self.origins.clone();
-        origins.sort_by_cached_key(|origin| format!("{origin:?}"));
-        origins
+    /// Prints a note if some replies may be to prompts that are no longer sent.
+    pub(crate) fn note_old_cuts(&self) {
+        let files = self.own.iter().chain(&self.borrowed);
+        for file in files.filter(|file| file.has_old_cuts) {
+            eprintln!(
+                "note: {}: an older version shortened some of these prompts. Those that are worded differently now are \
+                 asked again, so the results may change; to repeat the old results, use the version in their manifest.json",
+                file.path.display()
+            );
+        }
     }
 
     pub(super) fn add(
@@ -281,7 +296,6 @@ impl ReplyJournal {
             seed: seed.map(|seed| seed.to_string()),
             origin: origin.clone(),
             schema: prompt.schema.as_str().into(),
-            tokens_out_max: prompt.tokens_out_max,
             system: prompt.system.as_str().into(),
             prompt: prompt.user.as_str().into(),
             reply: reply.into(),
@@ -293,9 +307,7 @@ impl ReplyJournal {
 
         line.push(b'\n');
         let own = self.own.as_mut().context("there is no file for replies")?;
-        own.append(key, origin, reply, &line)?;
-        self.note_use(&key);
-        Ok(())
+        own.append(key, origin, reply, &line)
     }
 
     /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies
@@ -358,5 +370,22 @@ fn locked(path: &Path) -> anyhow::Result<File> {
         ),
         // Some network file systems have no locks.
         Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_older_reply_is_described_by_what_its_version_sent() {
+        let line = r#"{"key":"0","model":"anthropic:m","temperature":1.8,"system":"","prompt":"",
+            "tokens_out_max":200,"reply":"","tokens_in":1,"tokens_out":1}"#;
+        let stored: StoredReply<'_> = serde_json::from_str(line).unwrap();
+        let origin = as_sent(stored.origin);
+        assert_eq!(
+            (origin.temperature, origin.tokens_out_max),
+            (Some(1.0), None)
+        );
     }
 }

@@ -6,13 +6,17 @@
 
 mod caps;
 mod choice;
+pub(super) mod fit;
+mod foreseen;
 mod journal;
 pub(super) mod page;
 pub(super) mod prompt;
 pub(super) mod reply;
+mod wording;
 
 pub(super) use caps::{CapArgs, ModelSpending};
 pub(super) use choice::StudyModels;
+pub(super) use foreseen::foreseen_warnings;
 pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey, are_shared};
 
 use super::runs::StudyRespondents;
@@ -25,7 +29,7 @@ use parking_lot::Mutex;
 use parlor_dialect::llm::call::Call;
 use parlor_dialect::llm::model::ModelFault;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
-use parlor_experiments::report::ReplyOrigin;
+use parlor_experiments::report::{ConditionModelUse, ReplyOrigin};
 use parlor_model::text::grouped;
 use parlor_model::{Clock, Sampling, SystemClock};
 use prompt::CrowdPrompt;
@@ -45,6 +49,20 @@ struct CallLedger {
     /// What this process has spent.
     asked: ModelSpending,
     reused: u64,
+    /// One for each condition.
+    uses: Vec<ConditionModelUse>,
+}
+
+impl CallLedger {
+    fn note_use(&mut self, condition: usize, prompt: &CrowdPrompt, key: &ReplyKey) {
+        let used = &mut self.uses[condition];
+        used.cuts += prompt.cuts;
+        if let Some(origin) = self.journal.origin(key)
+            && !used.origins.contains(origin)
+        {
+            used.origins.push(origin.clone());
+        }
+    }
 }
 
 enum CallVerdict {
@@ -104,10 +122,12 @@ impl AnswerService {
         page: Option<Arc<ParticipantPage>>,
         stop: StopSignal,
     ) -> Self {
+        journal.note_old_cuts();
         Self {
             earlier: choice.spent(&journal),
             ledger: Mutex::new(CallLedger {
                 journal,
+                uses: vec![ConditionModelUse::default(); choice.conditions()],
                 ..CallLedger::default()
             }),
             call_ended: Notify::new(),
@@ -133,6 +153,18 @@ impl AnswerService {
     /// The reply to a question; `None` after a stop.
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
         let (model, prompt, key) = self.choice.prepare(condition, question);
+        let text = self.stored_or_asked(question, model, &prompt, key).await?;
+        self.ledger.lock().note_use(condition, &prompt, &key);
+        Some(text)
+    }
+
+    async fn stored_or_asked(
+        &self,
+        question: &CrowdQuestion,
+        model: &ChosenModel,
+        prompt: &CrowdPrompt,
+        key: ReplyKey,
+    ) -> Option<String> {
         let is_person = question.participant.is_some();
         if is_person && self.page.is_none() {
             // A model never answers for a person.
@@ -142,7 +174,7 @@ impl AnswerService {
 
         let spending_max = match question.participant {
             Some(_) => ModelSpending::default(),
-            None => model.spending_max(&prompt),
+            None => model.spending_max(prompt),
         };
         loop {
             let call_ended = self.call_ended.notified();
@@ -159,7 +191,7 @@ impl AnswerService {
                 let text = page.ask(question, &self.stop).await;
                 text.map(|text| (text, ModelSpending::default(), today_by(PERSON)))
             }
-            None => self.call(model, &prompt).await,
+            None => self.call(model, prompt).await,
         };
 
         let mut ledger = self.ledger.lock();
@@ -172,7 +204,7 @@ impl AnswerService {
         ledger.asked += spending;
         if let Err(error) = ledger
             .journal
-            .add(key, seed, origin, &prompt, &text, spending)
+            .add(key, seed, origin, prompt, &text, spending)
         {
             self.stop.give(StopReason::Failure(format!("{error:#}")));
         }
@@ -238,10 +270,18 @@ impl AnswerService {
             .patient_until(self.stop.token());
         // The prompt is never shortened: that would change the experiment.
         let answer = call.text(|_| prompt.request(), |text| Ok(text.to_owned()));
-        let (text, spent, version) = match answer.await {
-            Ok(answer) => (answer.value, answer.spent, answer.version),
-            Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
-                (String::new(), error.spent, None)
+        let (text, spent, version, sent) = match answer.await {
+            Ok(answer) => (answer.value, answer.spent, answer.version, answer.sent),
+            Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => (
+                String::new(),
+                error.spent,
+                None,
+                error.sent.map(|sent| *sent),
+            ),
+            Err(error) if error.kind == ModelFault::TooLong => {
+                let help = "an experiment's prompts are not fitted to the model: lower 'prompt_tokens_max' under [thinking], or use a model with a larger context";
+                fail(format!("{}; {help}", error.message));
+                return None;
             }
             Err(error) => {
                 fail(error.message);
@@ -249,18 +289,24 @@ impl AnswerService {
             }
         };
 
-        let is_refused = client.habits().refused_settings.contains(&"temperature");
         let origin = ReplyOrigin {
             version,
-            temperature: model.temperature.filter(|_| !is_refused),
+            temperature: sent.and_then(|sent| sent.temperature),
+            tokens_out_max: sent.map(|sent| sent.tokens_out_max),
+            schema_sent: sent.map(|sent| sent.has_schema),
             ..today_by(&model.name)
         };
         Some((text, model.spending(spent), origin))
     }
 
-    /// Which models gave the replies that were used, and when.
-    pub(super) fn origins(&self) -> Vec<ReplyOrigin> {
-        self.ledger.lock().journal.origins()
+    /// How models were used under each condition, in an order that doesn't depend on when their replies arrived.
+    pub(super) fn uses(&self) -> Vec<ConditionModelUse> {
+        let mut uses = self.ledger.lock().uses.clone();
+        for used in &mut uses {
+            used.origins
+                .sort_by_cached_key(|origin| format!("{origin:?}"));
+        }
+        uses
     }
 
     /// Tells the participants that the experiment is over, and sorts the replies.

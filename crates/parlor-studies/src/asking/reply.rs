@@ -214,6 +214,7 @@ mod tests {
             participant: None,
             at_ms: 0,
             portrait: Default::default(),
+            posts_left_out: 0,
             task: CrowdTask::Write(String::new()),
         };
         let reasoned = r#"[THINK]{"text":"No."}[/THINK]{"text":"Tea."}"#;

@@ -4,14 +4,16 @@
 mod phrases;
 mod submodels;
 
+use super::model_use::ConditionModelUse;
 use crate::file::GraphKind;
 use crate::plan::{Experiment, Intervention, InterventionAction, Study, TrackedPost, text_of};
 use crate::timeline::{READ_MAX, UNREAD_MAX};
 use parlor_model::text::grouped;
-pub(super) use phrases::sample;
-use phrases::{question, time, when, who};
+use phrases::{question, when, who};
+pub(super) use phrases::{sample, time};
 use quick_xml::escape::escape;
-use submodels::{behaviour, reading, thinking, words};
+pub(super) use submodels::{behaviour, first_with, recommender};
+use submodels::{reading, thinking, words};
 
 /// A description of a study's model: titled elements, each a list of statements.
 #[derive(Debug, Clone)]
@@ -21,8 +23,8 @@ pub struct ModelDescription {
 }
 
 impl ModelDescription {
-    /// `models` names the language models that were used.
-    pub fn of(study: &Study, models: &[String]) -> Self {
+    /// `uses` says what language models were sent under each condition.
+    pub fn of(study: &Study, uses: &[ConditionModelUse]) -> Self {
         let plan = &study.conditions[0].experiment;
         Self {
             name: study.name.to_string(),
@@ -39,7 +41,7 @@ impl ModelDescription {
                         reading(plan),
                         behaviour(study),
                         words(plan),
-                        thinking(study, models),
+                        thinking(study, uses),
                     ]
                     .concat(),
                 ),
@@ -88,15 +90,7 @@ fn purpose(study: &Study) -> Vec<String> {
         env!("CARGO_PKG_VERSION")
     ));
 
-    for (index, path) in study.swept.iter().enumerate() {
-        let values: indexmap::IndexSet<_> = study
-            .conditions
-            .iter()
-            .map(|one| text_of(&one.values[index]))
-            .collect();
-        let values = Vec::from_iter(values).join(", ");
-        all.push(format!("Varied: {path} over {values}."));
-    }
+    all.extend(varied(study));
     if !study.swept.is_empty() {
         all.push(format!(
             "Every combination is run. The figures below are those of the first: {}.",
@@ -104,6 +98,18 @@ fn purpose(study: &Study) -> Vec<String> {
         ));
     }
     all
+}
+
+/// A statement for each swept setting.
+pub(super) fn varied(study: &Study) -> Vec<String> {
+    let statement = |(index, path): (usize, &String)| {
+        let conditions = study.conditions.iter();
+        let values: indexmap::IndexSet<_> =
+            conditions.map(|one| text_of(&one.values[index])).collect();
+        let values = Vec::from_iter(values).join(", ");
+        format!("Varied: {path} over {values}.")
+    };
+    study.swept.iter().enumerate().map(statement).collect()
 }
 
 fn entities(plan: &Experiment) -> Vec<String> {
@@ -144,10 +150,17 @@ fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
     let when = when(plan, post.at_ms?, post.when.as_ref());
     let who = who(plan, &post.who);
     let name = &post.name;
-    let topic = &plan.topics[post.topic];
+    let topic = match plan.topics[post.topic].as_str() {
+        "" => String::new(),
+        topic => format!("topic '{topic}', "),
+    };
     let appeal = post.appeal;
+    let text = match post.text.as_str() {
+        "" => String::new(),
+        text => format!(" It reads: \"{text}\""),
+    };
     Some(format!(
-        "{when}, {who} posts {name} (topic '{topic}', appeal {appeal}{stance}){}.{seeds}",
+        "{when}, {who} posts {name} ({topic}appeal {appeal}{stance}){}.{text}{seeds}",
         what.unwrap_or_default()
     ))
 }
@@ -172,8 +185,8 @@ fn intervening(plan: &Experiment, one: &Intervention) -> String {
     format!("{when}, {what} ({}).", one.name)
 }
 
-fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
-    // Describe each post and intervention as in the first condition that has it.
+/// Describes each tracked post and intervention as in the first condition that has it.
+pub(super) fn treatment(study: &Study) -> Vec<String> {
     let mut planned = indexmap::IndexMap::new();
     for (index, plan) in study.plans().enumerate() {
         let posts = plan
@@ -191,7 +204,10 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
             });
         }
     }
+    planned.into_values().collect()
+}
 
+fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
     let acting = format!(
         "Each account posts {} and reads {} times an hour, multiplied by its activity, as independent Poisson processes. \
          One acts at a time, and what it does holds at once.",
@@ -202,7 +218,7 @@ fn schedule(study: &Study, first: &Experiment) -> Vec<String> {
         time(first.every_ms)
     );
     std::iter::once(acting)
-        .chain(planned.into_values())
+        .chain(treatment(study))
         .chain([measuring])
         .collect()
 }
@@ -221,6 +237,12 @@ fn concepts(study: &Study, plan: &Experiment) -> Vec<String> {
         ),
         "Observation: every exposure to and reaction on a tracked post, totals for all others. Intervals are 95% by Student's t over repetitions; conditions are compared in pairs of the same repetition.".to_owned(),
     ];
+    all.extend(surveys(plan));
+    all
+}
+
+pub(super) fn surveys(plan: &Experiment) -> Vec<String> {
+    let mut all = Vec::new();
     for survey in &plan.surveys {
         let times: Vec<_> = survey.at_ms.iter().map(|at_ms| time(*at_ms)).collect();
         let questions: Vec<_> = survey.questions.iter().map(question).collect();

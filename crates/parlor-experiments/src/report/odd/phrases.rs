@@ -3,7 +3,7 @@
 use crate::plan::{AccountSelection, CrowdTrigger, Experiment, Pick};
 use crate::questions::{AccountSample, AnswerForm, SurveyQuestion};
 
-pub(super) fn time(ms: u64) -> String {
+pub(in crate::report) fn time(ms: u64) -> String {
     if ms.is_multiple_of(1_800_000) {
         format!("{} h", ms as f64 / 3_600_000.0)
     } else {

@@ -3,11 +3,16 @@
 use super::phrases::{sample, time};
 use crate::file::ReplyReach;
 use crate::plan::{Experiment, Study};
+use crate::questions::timeline_posts_max;
+use crate::report::model_use::{ConditionModelUse, models_in_words};
 use crate::timeline::LATEST_MAX;
 use parlor_engine::settings::feed::By;
 
 /// The first condition for which `holds` is true, and a label for it if it is not the study's first.
-fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Experiment, String)> {
+pub(in crate::report) fn first_with(
+    study: &Study,
+    holds: impl Fn(&Experiment) -> bool,
+) -> Option<(&Experiment, String)> {
     let (index, plan) = study.plans().enumerate().find(|(_, plan)| holds(plan))?;
     let label = match index {
         0 => String::new(),
@@ -16,10 +21,10 @@ fn first_with(study: &Study, holds: impl Fn(&Experiment) -> bool) -> Option<(&Ex
     Some((plan, label))
 }
 
-pub(super) fn reading(plan: &Experiment) -> Vec<String> {
-    let feed = &plan.feed;
+/// How a recommender chooses among a reader's unread posts.
+pub(in crate::report) fn recommender(plan: &Experiment) -> String {
     let weights = &plan.feed.weights;
-    let by_interest = format!(
+    format!(
         "by a recommender, out of these and the latest {LATEST_MAX} posts and reposts of anybody, by the score {} · 2^(-age / {} min) + {} · i + {} · \
          log10(1 + likes + replies + reposts) + {} · (1 if it comes from somebody they follow)",
         weights.recency,
@@ -27,7 +32,12 @@ pub(super) fn reading(plan: &Experiment) -> Vec<String> {
         weights.interest,
         weights.popularity,
         weights.closeness
-    );
+    )
+}
+
+pub(super) fn reading(plan: &Experiment) -> Vec<String> {
+    let feed = &plan.feed;
+    let by_interest = recommender(plan);
     let order = if feed.by == By::Time {
         "the latest first"
     } else {
@@ -46,7 +56,7 @@ pub(super) fn reading(plan: &Experiment) -> Vec<String> {
     ]
 }
 
-pub(super) fn behaviour(study: &Study) -> Vec<String> {
+pub(in crate::report) fn behaviour(study: &Study) -> Vec<String> {
     let thresholds = first_with(study, |plan| plan.behaviour.has_thresholds()).map(|(plan, label)| {
         format!(
             "Thresholds{label}: instead of by chance, a tracked post is passed on once the reader has seen it from at least {} accounts and from at least \
@@ -107,24 +117,25 @@ pub(super) fn words(plan: &Experiment) -> Vec<String> {
     ]
 }
 
-pub(super) fn thinking(study: &Study, models: &[String]) -> Vec<String> {
+pub(super) fn thinking(study: &Study, uses: &[ConditionModelUse]) -> Vec<String> {
     let thinkers = first_with(study, |plan| !plan.thinking.who.is_nobody()).map(|(plan, label)| {
         format!(
             "Thinking{label}: for {} a language model decides in place of the rules of reacting, and writes their posts. They read and post at the same \
-             moments as others, are shown at most 10 posts, and act {} later.{}",
+             moments as others, are shown at most {} posts unless more are tracked, and act {} later.{}",
             sample(plan, &plan.thinking.who),
+            timeline_posts_max(plan.thinking.prompt_tokens_max),
             time(plan.thinking.takes_ms),
             plan.thinking.opinion_question.as_ref().map(|text| format!(" Their opinion is their latest answer, after reading, to \"{text}\" (1 to 5).")).unwrap_or_default()
         )
     });
     let model = first_with(study, Experiment::asks_model).map(|(plan, _)| {
         format!(
-            "Language model: {}, at temperature {}. It is told the time, an account's persona, group, strongest interests and opinion, the last three tracked \
-             posts it saw and the last two texts it wrote, and answers surveys for it with the last {} other posts it read. A reply that can't be read counts as doing nothing. Every prompt and \
+            "Language model: {}. It is told the time, an account's persona, group, strongest interests and opinion, all tracked \
+             posts it saw and the last two texts it wrote, and answers surveys for it with the last {} other posts it read. Other posts and personas are shortened to fit {} tokens; tracked posts and questions never are. A reply that can't be read counts as no action or answer. Every prompt and \
              reply is kept, and the same prompt is never asked twice{}.",
-            models.join(", "),
-            plan.thinking.temperature.map_or("as its provider sets it".to_owned(), |temperature| temperature.to_string()),
+            models_in_words(uses).as_deref().unwrap_or("none has replied"),
             plan.words.settings.remembers,
+            plan.thinking.prompt_tokens_max,
             if study.shares_replies { "" } else { " within a repetition" }
         )
     });

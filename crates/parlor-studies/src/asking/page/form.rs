@@ -1,7 +1,7 @@
 //! Renders a question as an HTML form without scripts, and turns a submitted form into a reply.
 
-use crate::asking::prompt::{clock, leaning};
 use crate::asking::reply::{self, TEXT_CHARS_MAX};
+use crate::asking::wording::{clock, leaning};
 use parlor_experiments::questions::{
     AnswerForm, CrowdAnswer, CrowdQuestion, CrowdTask, ReaderDeed, ShownPost,
 };

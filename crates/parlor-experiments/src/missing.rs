@@ -1,0 +1,162 @@
+//! Replies that were unreadable, refused or never given, and whether they could account for a result.
+//!
+//! A survey's mean is taken among those who answered. If the missing answers would have been high ones, the mean falls
+//! although nobody has changed their mind. So each mean has bounds, with all missing answers at one end of the scale or
+//! at the other (Manski's worst-case bounds). A lost decision has no such bounds, and only shares are compared.
+
+use crate::file::Measure;
+use crate::measures::{option_share, question_subject};
+use crate::outcome::{FinishedRun, SurveyAnswer};
+use crate::questions::AnswerForm;
+use crate::reply_tally::ReplyTally;
+use crate::statistics::MeanEstimate;
+use indexmap::IndexMap;
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// Allows for rounding in sums of fractions.
+const TOLERANCE: f64 = 1e-9;
+
+/// The lowest and the highest value that a measure could have if everybody had answered.
+type Bounds = (f64, f64);
+
+/// The replies under one condition, in all runs that finished.
+#[derive(Debug, Default, Serialize)]
+pub struct ConditionReplies {
+    pub decisions: ReplyTally,
+    /// The decisions about a timeline with a tracked post. They may be few, and yet decide how far it spreads.
+    pub decisions_on_tracked_posts: ReplyTally,
+    /// The answers to all surveys.
+    pub answers: ReplyTally,
+    #[serde(skip)]
+    by_question: BTreeMap<String, ReplyTally>,
+    /// By measure and repetition.
+    #[serde(skip)]
+    bounds: IndexMap<Measure, BTreeMap<u32, Bounds>>,
+}
+
+/// The missing replies that cast doubt on a comparison of two conditions.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct MissingReplies {
+    /// What kind of replies they are, in the plural.
+    pub(crate) kind: &'static str,
+    pub(crate) own: ReplyTally,
+    pub(crate) baseline: ReplyTally,
+}
+
+impl ConditionReplies {
+    pub(crate) fn add(&mut self, run: &FinishedRun<'_>) {
+        self.decisions.add(run.outcome.decided);
+        self.decisions_on_tracked_posts
+            .add(run.outcome.decided_on_tracked);
+
+        let mut by_question: BTreeMap<_, Vec<&SurveyAnswer>> = BTreeMap::new();
+        for one in run.outcome.answers.iter().filter(|one| one.by != "state") {
+            let key = (one.survey, one.question, one.at_ms);
+            by_question.entry(key).or_default().push(one);
+        }
+
+        for ((survey, question, at_ms), answers) in by_question {
+            let survey = &run.plan.surveys[survey];
+            let question = &survey.questions[question];
+            let about = question_subject(survey, question, at_ms);
+            for (name, bounds) in bounds_of(&question.form, &answers) {
+                let repeats = self.bounds.entry(Measure::new(&about, &name)).or_default();
+                repeats.insert(run.repeat, bounds);
+            }
+
+            let tally = self.by_question.entry(about).or_default();
+            for one in answers {
+                tally.count(one.status);
+                self.answers.count(one.status);
+            }
+        }
+    }
+
+    /// Decisions and answers together.
+    pub fn all(&self) -> ReplyTally {
+        let mut all = self.decisions;
+        all.add(self.answers);
+        all
+    }
+
+    /// The missing replies that could account for the `difference` of a measure from `baseline`, or hide one.
+    pub(crate) fn doubt(
+        &self,
+        baseline: &Self,
+        measure: &Measure,
+        difference: Option<MeanEstimate>,
+    ) -> Option<MissingReplies> {
+        let pair = |kind, tally: &dyn Fn(&Self) -> ReplyTally| MissingReplies {
+            kind,
+            own: tally(self),
+            baseline: tally(baseline),
+        };
+        let differ = |it: &MissingReplies| it.own.differs_from(it.baseline);
+
+        let answers = pair("answers", &|one| {
+            let tally = one.by_question.get(&measure.about);
+            tally.copied().unwrap_or_default()
+        });
+        let are_answers_in_doubt = if difference.is_some_and(|it| it.excludes_zero()) {
+            answers.own.missing() + answers.baseline.missing() > 0
+                && self.could_equal(baseline, measure)
+        } else {
+            differ(&answers)
+        };
+        if are_answers_in_doubt {
+            return Some(answers);
+        }
+
+        let decisions = [
+            pair("decisions", &|one| one.decisions),
+            pair("decisions about tracked posts", &|one| {
+                one.decisions_on_tracked_posts
+            }),
+        ];
+        decisions.into_iter().find(differ)
+    }
+
+    /// Whether some values of the missing answers would make the mean difference zero.
+    fn could_equal(&self, baseline: &Self, measure: &Measure) -> bool {
+        let (Some(own), Some(others)) = (self.bounds.get(measure), baseline.bounds.get(measure))
+        else {
+            return false;
+        };
+        let (mut least, mut most) = (0.0, 0.0);
+        for (repeat, (low, high)) in own {
+            if let Some((other_low, other_high)) = others.get(repeat) {
+                least += low - other_high;
+                most += high - other_low;
+            }
+        }
+        least <= TOLERANCE && most >= -TOLERANCE
+    }
+}
+
+/// The bounds of each measure of a question in one run.
+fn bounds_of(form: &AnswerForm, answers: &[&SurveyAnswer]) -> Vec<(String, Bounds)> {
+    let values = answers.iter().filter_map(|one| one.value);
+    let asked = answers.len() as f64;
+    let missing = asked - values.clone().count() as f64;
+    let bounds = |sum: f64, least: f64, most: f64| {
+        let mean_with = |end: f64| (sum + missing * end) / asked;
+        (mean_with(least), mean_with(most))
+    };
+
+    match form {
+        AnswerForm::Free => Vec::new(),
+        AnswerForm::Scale(least, most) => {
+            let bounds = bounds(values.sum(), (*least).into(), (*most).into());
+            vec![("mean".to_owned(), bounds)]
+        }
+        AnswerForm::Options(options) => {
+            let share = |(number, option): (u32, &String)| {
+                let chosen = values.clone().filter(|value| *value == f64::from(number));
+                let bounds = bounds(chosen.count() as f64, 0.0, 1.0);
+                (option_share(option), bounds)
+            };
+            (1..).zip(options).map(share).collect()
+        }
+    }
+}

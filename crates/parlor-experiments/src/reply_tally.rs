@@ -1,0 +1,49 @@
+//! Counts of replies that could not be used.
+
+use parlor_model::text::grouped;
+use serde::Serialize;
+
+/// Two conditions have lost different shares of their replies if the shares are this far apart.
+const SHARE_GAP_MIN: f64 = 0.05;
+
+/// How many replies were asked for, and how many of them were unusable.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct ReplyTally {
+    pub asked: usize,
+    pub unreadable: usize,
+    pub refused: usize,
+    /// A participant did not answer in time.
+    pub absent: usize,
+}
+
+impl ReplyTally {
+    /// Counts a reply by its name in the results.
+    pub(crate) fn count(&mut self, status: &str) {
+        self.asked += 1;
+        self.unreadable += usize::from(status == "unreadable");
+        self.refused += usize::from(status == "refused");
+        self.absent += usize::from(status == "absent");
+    }
+
+    pub(crate) fn add(&mut self, other: Self) {
+        self.asked += other.asked;
+        self.unreadable += other.unreadable;
+        self.refused += other.refused;
+        self.absent += other.absent;
+    }
+
+    pub fn missing(self) -> usize {
+        self.unreadable + self.refused + self.absent
+    }
+
+    /// `73 of 160`
+    pub(crate) fn in_words(self) -> String {
+        format!("{} of {}", grouped(self.missing()), grouped(self.asked))
+    }
+
+    pub(crate) fn differs_from(self, other: Self) -> bool {
+        let share = |one: Self| one.missing() as f64 / one.asked as f64;
+        self.asked.min(other.asked) > 0
+            && (share(self) - share(other)).abs() >= SHARE_GAP_MIN - f64::EPSILON
+    }
+}

@@ -1,0 +1,225 @@
+//! What a language model was really sent under each condition, and how that differs from the experiment's file.
+
+use super::conditions::{by_condition, condition_name};
+use super::markup::table;
+use crate::plan::Study;
+use indexmap::{IndexMap, IndexSet};
+use parlor_model::text::grouped;
+use serde::{Deserialize, Serialize};
+
+const TEMPERATURE: &str = "thinking.temperature";
+
+/// Records which model gave a reply, with what settings and when. Results from older versions record less.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct ReplyOrigin {
+    /// As the user named it.
+    pub model: String,
+    /// As the provider reported it.
+    pub version: Option<String>,
+    /// The day of the call, in UTC.
+    pub date: Option<String>,
+    /// As it was sent; `None` for the provider's default.
+    pub temperature: Option<f64>,
+    /// The limit of the reply, as it was sent.
+    pub tokens_out_max: Option<u32>,
+    /// Whether the provider was given the reply's schema to enforce.
+    pub schema_sent: Option<bool>,
+}
+
+/// What had to give way so that prompts fit their size.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+pub struct PromptCuts {
+    /// All prompts, including those whose reply was stored already.
+    pub prompts: usize,
+    /// The prompts in which anything was shortened or left out.
+    pub prompts_shortened: usize,
+    pub posts_shortened: usize,
+    pub posts_left_out: usize,
+    /// The prompts in which the description of the account was shortened.
+    pub personas_shortened: usize,
+}
+
+impl std::ops::AddAssign for PromptCuts {
+    fn add_assign(&mut self, other: Self) {
+        self.prompts += other.prompts;
+        self.prompts_shortened += other.prompts_shortened;
+        self.posts_shortened += other.posts_shortened;
+        self.posts_left_out += other.posts_left_out;
+        self.personas_shortened += other.personas_shortened;
+    }
+}
+
+/// How a model was used under one condition. A study has one for each of its conditions, in their order.
+#[derive(Debug, Clone, Default)]
+pub struct ConditionModelUse {
+    /// The distinct origins of the replies that were used.
+    pub origins: Vec<ReplyOrigin>,
+    pub cuts: PromptCuts,
+}
+
+impl ConditionModelUse {
+    fn temperatures(&self) -> IndexSet<String> {
+        self.origins.iter().map(temperature_in_words).collect()
+    }
+
+    /// Returns a warning for each way in which the model got something other than what the file describes.
+    pub fn warnings(study: &Study, uses: &[Self]) -> Vec<String> {
+        let mut warnings = Vec::from_iter(changed_temperatures(study, uses).iter().map(|change| {
+            format!("{change}: write a temperature that this model takes, or use another model")
+        }));
+        warnings.extend(idle_sweep(study, uses));
+        warnings.extend(cuts_in_words(study, uses).map(|cuts| {
+            format!("{cuts}: raise 'prompt_tokens_max' under [thinking] to show more")
+        }));
+
+        let origins = uses.iter().flat_map(|one| &one.origins);
+        let versions = origins.filter_map(|one| Some((&one.model, one.version.as_ref()?)));
+        let versions: IndexSet<_> = versions.collect();
+        let models: IndexSet<_> = versions.iter().map(|(model, _)| model).collect();
+        if models.len() < versions.len() {
+            let several =
+                "several versions of one model have answered: see 'calls' in manifest.json";
+            warnings.push(several.to_owned());
+        }
+        warnings
+    }
+}
+
+fn temperature_in_words(origin: &ReplyOrigin) -> String {
+    match origin.temperature {
+        Some(temperature) => format!("temperature {temperature}"),
+        None => "the provider's default temperature".to_owned(),
+    }
+}
+
+/// A clause for each temperature of the file that a model did not get.
+pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) -> IndexSet<String> {
+    let mut changes = IndexSet::new();
+    for (plan, used) in study.plans().zip(uses) {
+        let Some(wanted) = plan.thinking.temperature else {
+            continue;
+        };
+        let origins = used.origins.iter();
+        for origin in origins.filter(|one| one.temperature != Some(wanted)) {
+            let model = &origin.model;
+            changes.insert(match origin.temperature {
+                Some(sent) => {
+                    format!("the file's temperature of {wanted} is sent to {model} as {sent}")
+                }
+                None => format!(
+                    "the file's temperature of {wanted} is left out, because {model} refused it"
+                ),
+            });
+        }
+    }
+    changes
+}
+
+/// A clause about conditions that differ only in a temperature, and yet were sent the same one.
+pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
+    let axis = study.swept.iter().position(|path| path == TEMPERATURE)?;
+    let are_alike = |&(one, other): &(usize, usize)| {
+        let [values, others] = [one, other].map(|it| &study.conditions[it].values);
+        let differing = (0..values.len()).filter(|it| values[*it] != others[*it]);
+        differing.eq([axis])
+            && !uses[one].origins.is_empty()
+            && uses[one].temperatures() == uses[other].temperatures()
+    };
+    let mut pairs = (0..uses.len()).flat_map(|other| (0..other).map(move |one| (one, other)));
+    let (one, other) = pairs.find(are_alike)?;
+    Some(format!(
+        "the conditions with {} and with {} don't differ in what the model is sent, so any difference between them is chance",
+        condition_name(study, one),
+        condition_name(study, other)
+    ))
+}
+
+/// A clause that counts what gave way under each condition, if anything did.
+pub(super) fn cuts_in_words(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
+    uses.iter().find(|one| one.cuts.prompts_shortened > 0)?;
+    let asked = uses
+        .iter()
+        .enumerate()
+        .filter(|(_, one)| one.cuts.prompts > 0);
+    let counts = asked.map(|(condition, one)| {
+        let [shortened, all, posts, left_out, personas] = figures(one.cuts);
+        let words = format!(
+            "{shortened} of {all} prompts (posts shortened: {posts}, posts left out: {left_out}, personas shortened: {personas})"
+        );
+        (condition, words)
+    });
+    Some(format!(
+        "tracked posts and questions were shown whole, but other text gave way in {}",
+        by_condition(study, counts)
+    ))
+}
+
+fn figures(cuts: PromptCuts) -> [String; 5] {
+    [
+        cuts.prompts_shortened,
+        cuts.prompts,
+        cuts.posts_shortened,
+        cuts.posts_left_out,
+        cuts.personas_shortened,
+    ]
+    .map(grouped)
+}
+
+/// Tables of what gave way under each condition.
+pub(super) fn cut_tables(study: &Study, uses: &[ConditionModelUse]) -> [String; 2] {
+    let rows = |columns: std::ops::Range<usize>| {
+        let asked = uses
+            .iter()
+            .enumerate()
+            .filter(|(_, one)| one.cuts.prompts > 0);
+        asked.map(move |(condition, one)| {
+            let cells = figures(one.cuts)[columns.clone()].to_vec();
+            (condition_name(study, condition), cells)
+        })
+    };
+    let parts = [
+        "Condition",
+        "Posts shortened",
+        "Posts left out",
+        "Personas shortened",
+    ];
+    let prompts = ["Condition", "Shortened", "All"];
+    [
+        table("Prompts, in all runs", &prompts, rows(0..2)),
+        table("What gave way in prompts", &parts, rows(2..5)),
+    ]
+}
+
+/// Names each model with the versions that it reported and the settings that it was sent; `None` if none replied.
+pub(super) fn models_in_words(uses: &[ConditionModelUse]) -> Option<String> {
+    let mut by_model: IndexMap<_, Vec<_>> = IndexMap::new();
+    for origin in uses.iter().flat_map(|one| &one.origins) {
+        by_model.entry(&origin.model).or_default().push(origin);
+    }
+    let models = by_model
+        .iter()
+        .map(|(model, origins)| format!("{model} ({})", settings_in_words(origins)));
+    (!by_model.is_empty()).then(|| Vec::from_iter(models).join(", "))
+}
+
+fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
+    let joined = |all: IndexSet<String>| Vec::from_iter(all).join(" and ");
+    let versions = origins.iter().filter_map(|one| one.version.clone());
+    let version = match joined(versions.collect()) {
+        none if none.is_empty() => "version not reported".to_owned(),
+        versions => format!("version {versions}"),
+    };
+    let temperatures = origins.iter().map(|one| temperature_in_words(one));
+    let mut parts = vec![version, joined(temperatures.collect())];
+
+    let limits = origins.iter().filter_map(|one| one.tokens_out_max);
+    parts.push(match limits.clone().min().zip(limits.max()) {
+        Some((least, most)) if least == most => format!("a limit of {most} tokens a reply"),
+        Some((least, most)) => format!("limits of {least} to {most} tokens a reply"),
+        None => "limit of a reply not recorded".to_owned(),
+    });
+    if origins.iter().any(|one| one.schema_sent == Some(false)) {
+        parts.push("without the reply's schema, which it refused".to_owned());
+    }
+    parts.join("; ")
+}
