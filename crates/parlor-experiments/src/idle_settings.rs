@@ -19,6 +19,11 @@ const REQUIREMENTS: &[Requirement] = &[
         "a file says who there is: take it out",
     ),
     (
+        &["population.id_column"],
+        |plan| plan.roster.is_some() && plan.follows.kind == GraphKind::Edges,
+        "it joins a file of profiles to a network from a file: take it out",
+    ),
+    (
         &["follows.degree"],
         |plan| plan.follows.edges.is_none(),
         "a file says who follows whom: take it out, or write a 'kind'",
@@ -39,6 +44,8 @@ const REQUIREMENTS: &[Requirement] = &[
             "follows.directed",
             "follows.columns",
             "follows.headings",
+            "follows.layout",
+            "follows.weights",
         ],
         |plan| plan.follows.file.is_some(),
         "take it out, or write kind = \"edges\" and a 'file'",

@@ -1,6 +1,6 @@
 //! Reads each file that an experiment refers to once, and collects problems and notes about them.
 
-use parlor_import::network::{EdgeList, NetworkOptions};
+use parlor_import::network::{ColumnChoice, EdgeList, NetworkOptions};
 use parlor_import::packed::FileText;
 use parlor_import::profiles::{LineFinding, Profiles};
 use parlor_import::texts::{StockText, read_texts};
@@ -15,14 +15,17 @@ const REPORTED_MAX: usize = 20;
 
 type ByName<K, T> = RefCell<HashMap<K, Result<T, String>>>;
 
+/// The name of a profiles file, and the setting `id_column` that it is read with.
+pub(super) type ProfilesKey = (String, Option<ColumnChoice>);
+
 /// The files next to the experiment file.
 pub(super) struct NamedFiles<'a> {
     /// The name of the experiment file itself.
     own: &'a str,
     read: &'a dyn Fn(&str) -> Result<Vec<u8>, String>,
-    /// Keyed by the names of the graph file and the profiles file.
-    edges: ByName<(String, Option<String>, NetworkOptions), Arc<EdgeList>>,
-    profiles: ByName<String, Option<Arc<Profiles>>>,
+    /// Keyed by the name of the graph file, the profiles that it is joined to, and the settings.
+    edges: ByName<(String, Option<ProfilesKey>, NetworkOptions), Arc<EdgeList>>,
+    profiles: ByName<ProfilesKey, Option<Arc<Profiles>>>,
     texts: ByName<String, Arc<[StockText]>>,
     problems: RefCell<Vec<FileProblem>>,
     notes: RefCell<Vec<String>>,
@@ -41,27 +44,27 @@ impl<'a> NamedFiles<'a> {
         }
     }
 
-    /// Loads a graph. Given `profiles` (file name and contents), its accounts are the profiles, in their order.
+    /// Loads a graph. Given `profiles` (their key and contents), its accounts are the profiles, in their order.
     pub(super) fn edges(
         &self,
         file: &str,
-        profiles: Option<(&str, &Profiles)>,
+        profiles: Option<(&ProfilesKey, &Profiles)>,
         options: &NetworkOptions,
     ) -> Result<Arc<EdgeList>, String> {
         let mut edges = self.edges.borrow_mut();
         let key = (
             file.to_owned(),
-            profiles.map(|(name, _)| name.to_owned()),
+            profiles.map(|(key, _)| key.clone()),
             options.clone(),
         );
         let list = edges.entry(key).or_insert_with(|| {
             let bytes = (self.read)(file)?;
             let text = FileText::of(&bytes)?;
-            let list = EdgeList::parse(&text, options)?;
-            let Some((name, profiles)) = profiles else {
-                return Ok(Arc::new(list));
+            let Some(((name, _), profiles)) = profiles else {
+                return EdgeList::parse(&text, options).map(Arc::new);
             };
-            let (list, strangers) = profiles.network(list, &text.text, name);
+            let list = EdgeList::parse_among(&text, options, &|name| profiles.has_name(name))?;
+            let (list, strangers) = profiles.network(list, &text.text, name)?;
             self.blame(file, strangers);
             Ok(Arc::new(list))
         });
@@ -69,10 +72,11 @@ impl<'a> NamedFiles<'a> {
     }
 
     /// Loads profiles and records the file's problems. `None` if fewer than two profiles are usable.
-    pub(super) fn profiles(&self, file: &str) -> Result<Option<Arc<Profiles>>, String> {
+    pub(super) fn profiles(&self, key: &ProfilesKey) -> Result<Option<Arc<Profiles>>, String> {
+        let (file, id_column) = key;
         let mut profiles = self.profiles.borrow_mut();
-        let known = profiles.entry(file.to_owned()).or_insert_with(|| {
-            let (profiles, problems) = Profiles::parse(&(self.read)(file)?)?;
+        let known = profiles.entry(key.clone()).or_insert_with(|| {
+            let (profiles, problems) = Profiles::parse(&(self.read)(file)?, id_column.as_ref())?;
             for note in &profiles.notes {
                 self.note_at(file, note);
             }
@@ -149,8 +153,11 @@ impl<'a> NamedFiles<'a> {
         let mut problems = self.problems.into_inner();
         // Profile problems come first, because they cause unknown accounts in the network.
         let profiles = self.profiles.into_inner();
-        let is_of_profiles =
-            |path: &str| profiles.keys().any(|file| Path::new(path).ends_with(file));
+        let is_of_profiles = |path: &str| {
+            profiles
+                .keys()
+                .any(|(file, _)| Path::new(path).ends_with(file))
+        };
         problems.sort_by_cached_key(|one| (!is_of_profiles(&one.file), one.file.clone(), one.line));
         (problems, self.notes.into_inner())
     }

@@ -27,11 +27,14 @@ impl Builder<'_> {
                 directed: table.directed,
                 columns: table.columns.clone(),
                 headings: table.headings,
+                layout: table.layout,
+                weights: table.weights.clone(),
             },
             shuffled: profiles.is_some(),
         };
 
-        let profiles = self.file.population.file.as_deref().zip(profiles);
+        let key = self.profiles_key();
+        let profiles = key.as_ref().zip(profiles);
         match (kind, &table.file) {
             (GraphKind::Edges, Some(file)) => match self.files.edges(file, profiles, &plan.reading)
             {

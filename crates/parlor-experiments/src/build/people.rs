@@ -2,6 +2,7 @@
 
 use super::Builder;
 use crate::file::GroupTable;
+use crate::named_files::ProfilesKey;
 use crate::plan::{Experiment, PopulationGroup, Roster};
 use parlor_import::profiles::{LineFinding, plain_name};
 use parlor_model::spelling::suggest;
@@ -19,14 +20,19 @@ fn index_of<'n>(name: &str, mut names: impl Iterator<Item = &'n String> + Clone)
 }
 
 impl Builder<'_> {
+    pub(super) fn profiles_key(&self) -> Option<ProfilesKey> {
+        let table = &self.file.population;
+        Some((table.file.clone()?, table.id_column.clone()))
+    }
+
     /// Loads the profiles, if the file names any. Returns false if they can't be used.
     pub(super) fn read_profiles(&mut self) -> bool {
-        let Some(file) = &self.file.population.file else {
+        let Some(key) = self.profiles_key() else {
             return true;
         };
-        match self.files.profiles(file) {
+        match self.files.profiles(&key) {
             Ok(profiles) => self.profiles = profiles,
-            Err(reason) => self.unusable("/population/file", file, &reason),
+            Err(reason) => self.unusable("/population/file", &key.0, &reason),
         }
         self.profiles.is_some()
     }

@@ -12,7 +12,7 @@ pub(super) use questions::{
 pub(super) use words::{ReplyReach, WordsTable};
 
 use parlor_engine::settings::feed::Feed;
-use parlor_import::network::{ACCOUNTS_MAX, ColumnChoice};
+use parlor_import::network::{ACCOUNTS_MAX, ColumnChoice, RowLayout, WeightChoice};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -137,6 +137,11 @@ pub(super) struct PopulationTable {
     /// persona, group, interests, activity, opinion and threshold. The profiles of OASIS are read as they are.
     #[schemars(with = "String", length(min = 1, max = 1_000))]
     pub(super) file: Option<String>,
+    /// The column of the profiles that holds the names which the network uses, by heading or by number from 1.
+    /// "position-from-0" and "position-from-1" join by the order of the rows instead. With this setting, accounts
+    /// without a profile are left out. Default: the column whose values fit, which is printed.
+    #[schemars(with = "Value", extend("type" = ["string", "integer"], "minimum" = 1))]
+    pub(super) id_column: Option<ColumnChoice>,
 }
 
 impl Default for PopulationTable {
@@ -145,6 +150,7 @@ impl Default for PopulationTable {
             accounts: 1_000,
             spread: 0.3,
             file: None,
+            id_column: None,
         }
     }
 }
@@ -233,13 +239,21 @@ pub(super) struct FollowsTable {
     #[schemars(with = "bool")]
     pub(super) directed: Option<bool>,
     /// With a table: the column of who follows and that of who is followed, by heading or by number from 1:
-    /// ["fan", "star"], [2, 3]. Default: a guess, which is printed.
-    #[schemars(with = "Vec<Value>", length(min = 2, max = 2))]
+    /// ["fan", "star"], [2, 3]. Further columns name more who are followed. Default: a guess, which is printed.
+    #[schemars(with = "Vec<Value>", length(min = 2, max = 1_000))]
     #[schemars(extend("items" = json!({ "type": ["string", "integer"], "minimum": 1 })))]
-    pub(super) columns: Option<[ColumnChoice; 2]>,
+    pub(super) columns: Option<Vec<ColumnChoice>>,
     /// With a table: whether its first row holds headings. Default: a guess, which is printed.
     #[schemars(with = "bool")]
     pub(super) headings: Option<bool>,
+    /// With a table: "pairs" if each row is one tie, "lists" if it is an account and all whom it follows. Default: a
+    /// guess, which is printed.
+    #[schemars(with = "String", extend("enum" = ["pairs", "lists"]))]
+    pub(super) layout: Option<RowLayout>,
+    /// With a file: the column of weights, by heading or by number from 1. A weight of 0 is no tie; false keeps such
+    /// ties. Default: the file's own weights, or a guess, which is printed.
+    #[schemars(with = "Value", extend("type" = ["boolean", "string", "integer"], "minimum" = 1))]
+    pub(super) weights: Option<WeightChoice>,
 }
 
 impl Default for FollowsTable {
@@ -252,6 +266,8 @@ impl Default for FollowsTable {
             directed: None,
             columns: None,
             headings: None,
+            layout: None,
+            weights: None,
             file: None,
         }
     }

@@ -17,7 +17,7 @@ use parlor_model::world::check::FileProblems;
 fn read(file: &str) -> Result<Vec<u8>, String> {
     match file {
         "edges.csv" => Ok(b"ann,bo\ncy,bo\ndee,bo\nbo,ann\n".to_vec()),
-        "odd.csv" => Ok(b"ann,bo\nann\n".to_vec()),
+        "odd.csv" => Ok(b"ann,bo\nann cy\n".to_vec()),
         _ => Err("there is no such file".to_owned()),
     }
 }

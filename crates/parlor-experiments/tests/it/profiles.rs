@@ -196,6 +196,209 @@ fn follows_use_the_numbers_in_the_file_rather_than_rows_or_names() {
     loaded(b"Id,Label\n7,Ann\n8,Bo\n", "Ann,Bo\n", BESIDE).unwrap();
 }
 
+/// The follows that result from joining two files, and the notes. `setting` goes under `[population]`.
+fn joined(people: &str, follows: &str, setting: &str) -> Result<(String, String), String> {
+    let beside = if follows.is_empty() { "" } else { BESIDE };
+    let study = loaded(people.as_bytes(), follows, &format!("{setting}\n{beside}"))?;
+    let edges = study.conditions[0]
+        .experiment
+        .follows
+        .edges
+        .as_ref()
+        .unwrap();
+    let name = |account: u32| &edges.names[account as usize];
+    let follows = edges.follows.iter();
+    let follows: Vec<_> = follows
+        .map(|(from, to)| format!("{}>{}", name(*from), name(*to)))
+        .collect();
+    Ok((
+        follows.join(" "),
+        [&study.notes[..], &edges.notes].concat().join("\n"),
+    ))
+}
+
+const CHAIN: &str = "from,to\n0,1\n1,2\n";
+
+#[test]
+fn profiles_are_joined_by_the_column_whose_values_are_the_networks_names() {
+    for (people, column) in [
+        ("id,name,new_id\n907,cy,2\n905,ann,0\n903,bo,1\n", "new_id"),
+        ("name,Vertex\ncy,2\nann,0\nbo,1\nalone,3\n", "Vertex"),
+        ("name,Knoten\ncy,002\nann,000\nbo,001\n", "Knoten"),
+        ("name,node\ncy,2.0\nann,0.0\nbo,1.0\nalone,\n", "node"),
+        (",name,node\n0,cy,2\n1,ann,0\n2,bo,1\n", "node"),
+        ("name,rank,id\ncy,0,2\nann,1,0\nbo,2,1\n", "id"),
+    ] {
+        let (follows, notes) = joined(people, CHAIN, "").unwrap();
+        assert_eq!(follows, "ann>bo bo>cy", "{people}");
+        assert!(
+            notes.contains(&format!("joined by the column '{column}'")),
+            "{notes}"
+        );
+    }
+}
+
+#[test]
+fn profiles_without_names_are_called_by_their_ids() {
+    for (people, setting) in [
+        ("views,node\n7,2\n8,0\n9,1\n", ""),
+        ("Knoten,age\n2,30\n0,31\n1,32\n", ""),
+        ("Alter,Knoten\n30,2\n31,0\n32,1\n", "id_column = 2"),
+    ] {
+        assert_eq!(
+            joined(people, CHAIN, setting).unwrap().0,
+            "0>1 1>2",
+            "{people}"
+        );
+    }
+}
+
+#[test]
+fn two_columns_that_fit_differently_are_refused_until_one_is_chosen() {
+    let people = "name,id,new_id\nann,2,0\nbo,1,1\ncy,0,2\n";
+    let told = joined(people, CHAIN, "").unwrap_err();
+    assert!(
+        told.contains("id_column = \"id\" or id_column = \"new_id\""),
+        "{told}"
+    );
+
+    let with = |setting| joined(people, CHAIN, setting);
+    assert_eq!(with("id_column = \"new_id\"").unwrap().0, "ann>bo bo>cy");
+    assert_eq!(with("id_column = 2").unwrap().0, "bo>ann cy>bo");
+    assert!(
+        with("id_column = \"old_id\"")
+            .unwrap_err()
+            .contains("names none of the columns")
+    );
+    assert!(
+        with("id_column = \"name\"")
+            .unwrap_err()
+            .contains("only 0 of its 3 accounts")
+    );
+}
+
+#[test]
+fn a_join_by_position_is_announced() {
+    for (people, follows, setting, note) in [
+        ("name\nann\nbo\ncy\n", CHAIN, "", "joined by position"),
+        (
+            "name,follows\nann,[1]\nbo,[2]\ncy,\n",
+            "",
+            "",
+            "position-from-1",
+        ),
+        (
+            "name,rank\nann,2\nbo,0\ncy,1\n",
+            CHAIN,
+            "",
+            "id_column = \"rank\"",
+        ),
+        (
+            "id,name\n1,ann\n2,bo\n3,cy\n",
+            CHAIN,
+            "",
+            "joined by position",
+        ),
+        (
+            ",name\n0,ann\n1,bo\n2,cy\n",
+            CHAIN,
+            "",
+            "holds their positions",
+        ),
+        (
+            "name\nann\nbo\ncy\n",
+            "1 2\n2 3\n",
+            "id_column = \"position-from-1\"",
+            "joined by position (the first profile is 1)",
+        ),
+    ] {
+        let (follows, notes) = joined(people, follows, setting).unwrap();
+        assert_eq!(follows, "ann>bo bo>cy", "{people}");
+        assert!(notes.contains(note), "{notes}");
+    }
+}
+
+#[test]
+fn files_that_do_not_fit_are_refused_with_the_setting_that_decides() {
+    for (people, follows, remedy) in [
+        (
+            "name\nann\nbo\ncy\n",
+            "1 2\n2 3\n",
+            "id_column = \"position-from-1\"",
+        ),
+        ("name\nann\nbo\ncy\n", "71 72\n72 73\n", "write 'id_column'"),
+        // A column of ids with a mistake in it is no reason to go by position.
+        (
+            "name,node\nann,2\nbo,0\ncy,7\n",
+            CHAIN,
+            "'1' has no profile",
+        ),
+        (
+            "name,node\nann,2\nbo,0\ncy,1\ndee,1\n",
+            CHAIN,
+            "id_column = \"node\"",
+        ),
+    ] {
+        let told = joined(people, follows, "").unwrap_err();
+        assert!(told.contains(remedy), "{told}");
+    }
+}
+
+#[test]
+fn accounts_without_a_profile_are_left_out_once_the_column_is_chosen() {
+    let (follows, notes) =
+        joined("name,node\nbo,1\nann,0\n", CHAIN, "id_column = \"node\"").unwrap();
+    assert_eq!(follows, "ann>bo");
+    assert!(
+        notes.contains("(1, the first '2'), are left out with their 1 follows"),
+        "{notes}"
+    );
+}
+
+#[test]
+fn a_name_that_looks_like_a_missing_value_is_an_account_if_it_has_a_profile() {
+    let follows = "ego,alter\nann,NA\nann,Nan\nNan,NaN\n";
+    assert_eq!(
+        joined("name\nann\nNan\n", follows, "").unwrap().0,
+        "ann>Nan"
+    );
+    let (follows, notes) = joined("name\nann\nNan\nNA\n", follows, "").unwrap();
+    assert_eq!(follows, "ann>Nan ann>NA");
+    assert!(notes.contains("because they have a profile"), "{notes}");
+}
+
+#[test]
+fn what_is_dropped_from_the_profiles_own_follows_is_counted() {
+    let people = "name,follows\nann,bo; bo; ann\nbo,NA\n";
+    let (follows, notes) = joined(people, "", "").unwrap();
+    assert_eq!(follows, "ann>bo");
+    for note in [
+        "themselves (1,",
+        "1 follows are duplicates",
+        "is 'NA' in line 3",
+    ] {
+        assert!(notes.contains(note), "{notes}");
+    }
+}
+
+#[test]
+fn a_missing_fact_is_counted_and_not_told_to_a_model() {
+    let people = "name,age,gender\nann,34.0,f\nbo,NA,m\ncy,<NA>,None\ndee,.,f\n";
+    let study = loaded(people.as_bytes(), "ann,bo\n", BESIDE).unwrap();
+    let roster = study.conditions[0].experiment.roster.as_ref().unwrap();
+    let accounts = roster.profiles.accounts.iter();
+    let personas: Vec<_> = accounts.map(|own| own.persona.as_str()).collect();
+    assert_eq!(
+        personas,
+        ["age: 34, gender: f", "gender: m", "", "gender: f"]
+    );
+    assert!(
+        study.notes[0].contains("'bo' has no age, like 2 more below"),
+        "{:?}",
+        study.notes
+    );
+}
+
 #[test]
 fn counts_of_follows_and_groups_that_look_alike_get_a_note() {
     let people = b"name,following,group\nann,1,north\nbo,\"1,200\",north.\n";

@@ -1,63 +1,37 @@
 //! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
-use super::rows::{TableText, is_hashtag};
+use super::cells::is_missing;
+use super::headings::{columns_of, is_metadata, word};
+use super::rows::{SAMPLE_ROWS, is_hashtag};
 use super::{ColumnChoice, NetworkOptions};
 use csv::StringRecord;
 use std::collections::HashSet;
 
 /// Limits how many rows may precede the headings.
-const TITLE_ROWS_MAX: usize = 10;
-/// How many rows are compared to tell a column of times from one of accounts.
-const COMPARED_ROWS_MAX: usize = 5_000;
-/// Pairs of headings for the follower and the followed account.
-const HEADINGS: &[(&str, &str)] = &[
-    ("source", "target"),
-    ("follower", "followed"),
-    ("follower", "followee"),
-    ("follower", "following"),
-    ("from", "to"),
-    ("src", "dst"),
-    ("src", "dest"),
-    ("source", "destination"),
-    ("start", "end"),
-    ("tail", "head"),
-    ("sender", "receiver"),
-    ("sender", "recipient"),
-    ("ego", "alter"),
-    ("who", "whom"),
-    ("follower", "user"),
-    ("follower", "id"),
-    ("user", "following"),
-    ("id", "following"),
-    ("user", "friend"),
-    ("id", "friend"),
-    ("follower", "influencer"),
-    ("follower", "leader"),
-    ("quelle", "ziel"),
-    ("von", "nach"),
-    ("source", "cible"),
-    ("origen", "destino"),
-    ("origem", "destino"),
-    ("origine", "destinazione"),
-    ("bron", "doel"),
-    ("источник", "цель"),
-    ("源", "目标"),
-    ("1", "2"),
-    ("a", "b"),
-    ("x", "y"),
-    ("i", "j"),
-];
-/// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
-const AROUND: [&str; 9] = [
-    "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
-];
+pub(super) const TITLE_ROWS_MAX: usize = 10;
+
+/// What separates several names in one cell.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum NameSeparator {
+    /// Semicolons, bars, commas, or the syntax of a list.
+    Punctuation,
+    Space,
+}
 
 /// Describes which rows and columns of a table hold the follows.
+#[derive(Default)]
 pub(super) struct ColumnLayout {
     /// The first data row.
     pub(super) first: usize,
-    pub(super) has_headings: bool,
+    pub(super) headings: Option<StringRecord>,
+    /// The follower's column, and the first column of the followed.
     pub(super) columns: [usize; 2],
+    /// Further columns of the followed.
+    pub(super) more: Vec<usize>,
+    /// If true, all cells behind `columns` name followed accounts, too.
+    pub(super) reads_rest: bool,
+    pub(super) name_separator: Option<NameSeparator>,
+    pub(super) weight: Option<usize>,
     /// The column that says whether a follow is mutual, as Gephi writes it.
     pub(super) kind: Option<usize>,
     pub(super) ends: [String; 2],
@@ -65,67 +39,61 @@ pub(super) struct ColumnLayout {
     pub(super) width: usize,
     /// If true, a row that begins with `#name` is a tie rather than a comment.
     pub(super) may_have_hashtags: bool,
-    /// A note for the user about what had to be guessed.
-    pub(super) note: Option<&'static str>,
+    /// Notes for the user about what had to be guessed.
+    pub(super) notes: Vec<String>,
 }
 
 impl ColumnLayout {
-    /// Finds the layout from `top`, the table's first rows. With `has_size_row`, the first row holds the matrix size
-    /// instead of a tie, as in Matrix Market.
+    /// Finds the layout from the table's first rows. With `has_size_row`, the first row holds the matrix size instead
+    /// of a tie, as in Matrix Market.
     pub(super) fn find(
-        table: &TableText<'_>,
-        top: &[StringRecord],
+        sample: &[StringRecord],
         options: &NetworkOptions,
         has_size_row: bool,
     ) -> Result<Self, String> {
+        let top = &sample[..sample.len().min(SAMPLE_ROWS)];
         let first = top.iter().position(|row| !is_blank(row)).unwrap_or(0);
-        let mut top = top.to_vec();
-        let may_have_headings = options.headings != Some(false) && !has_size_row;
-        let has_row_names = may_have_headings && lacks_corner(&top[first..]);
-        if has_row_names {
-            top[first] = std::iter::once("").chain(&top[first]).collect();
-        }
-
-        let is_sure = has_row_names || options.headings == Some(true);
-        if may_have_headings
-            && let Some(mut layout) = Self::with_headings(&top, first, options, is_sure)?
+        if options.headings != Some(false)
+            && !has_size_row
+            && let Some(layout) = Self::with_headings(top, first, options)?
         {
-            layout.note = has_row_names.then_some("the headings are one cell short, so the first column is read as R's row names: set 'columns' if it is not");
             return Ok(layout);
         }
 
         let first = first + usize::from(has_size_row);
         let row = top.get(first).cloned().unwrap_or_default();
+        let is_guessed = options.columns.is_none() && !has_size_row && row.len() > 2;
         let columns = match &options.columns {
             Some(choice) => chosen(choice, &row)?,
-            None if has_size_row || row.len() < 3 => [0, 1],
-            None => {
-                let rows = table.trimmed().filter(|row| !is_blank(row));
-                guess_columns(&Vec::from_iter(rows.take(COMPARED_ROWS_MAX)))
+            None if is_guessed => {
+                let rows = sample.iter().filter(|row| !is_blank(row));
+                guess_columns(&Vec::from_iter(rows)).to_vec()
             }
+            None => vec![0, 1],
         };
 
-        let is_guessed = options.columns.is_none() && !has_size_row && row.len() > 2;
-        Ok(Self {
-            first,
-            has_headings: false,
-            columns,
-            kind: None,
-            ends: columns.map(|column| format!("column {}", column + 1)),
-            width: row.len(),
-            may_have_hashtags: top.iter().any(|row| row.get(columns[1]).is_some_and(is_hashtag)),
-            note: is_guessed.then_some("there are no headings, so the two columns are a guess: set them with columns = [1, 2] or the like"),
-        })
+        let mut layout = Self::of_columns(&columns, |column| format!("column {}", column + 1));
+        layout.first = first;
+        layout.width = row.len();
+        layout.may_have_hashtags = top
+            .iter()
+            .any(|row| row.get(columns[1]).is_some_and(is_hashtag));
+        if is_guessed {
+            let note = "there are no headings, so the two columns are a guess: set them with columns = [1, 2] or the \
+                        like, or write layout = \"lists\" if a row is an account and all whom it follows";
+            layout.notes.push(note.to_owned());
+        }
+        Ok(layout)
     }
 
-    /// Returns `None` if there seem to be no headings. With `is_sure`, row `first` is taken as the headings unless a
-    /// later row has recognised ones.
+    /// Returns `None` if there seem to be no headings. If `options` say that there are, row `first` is
+    /// taken unless a later row has recognised ones.
     fn with_headings(
         top: &[StringRecord],
         first: usize,
         options: &NetworkOptions,
-        is_sure: bool,
     ) -> Result<Option<Self>, String> {
+        let is_sure = options.headings == Some(true);
         let choice = options.columns.as_ref();
         let by_name = choice.filter(|choice| {
             choice
@@ -143,12 +111,12 @@ impl ColumnLayout {
                 };
                 let columns = match by_name {
                     Some(choice) => chosen(choice, row).ok(),
-                    None => columns_of(row).filter(differs),
+                    None => columns_of(row).filter(differs).map(Vec::from),
                 };
                 Some((number, columns?))
             });
 
-        let number = known.map_or(first, |(number, _)| number);
+        let number = known.as_ref().map_or(first, |(number, _)| *number);
         let Some(row) = top
             .get(number)
             .filter(|row| known.is_some() || is_sure || is_heading(row, &top[number + 1..]))
@@ -159,46 +127,91 @@ impl ColumnLayout {
         let columns = match (choice, known) {
             (Some(choice), _) => chosen(choice, row)?,
             (None, Some((_, columns))) => columns,
-            (None, None) => by_content(row, &top[number + 1..])?,
+            (None, None) => by_content(row, &top[number + 1..])?.to_vec(),
         };
-        Ok(Some(Self::under(number, row, columns)))
+        Ok(Some(Self::under(number, row, &columns)))
     }
 
     /// Returns the layout for `columns` below the headings in row `number`.
-    pub(super) fn under(number: usize, headings: &StringRecord, columns: [usize; 2]) -> Self {
+    pub(super) fn under(number: usize, headings: &StringRecord, columns: &[usize]) -> Self {
+        let title = |column: usize| headings.get(column).unwrap_or_default().to_owned();
         Self {
             first: number + 1,
-            has_headings: true,
-            columns,
+            headings: Some(headings.clone()),
             kind: headings.iter().position(|heading| word(heading) == "type"),
-            ends: columns.map(|column| headings.get(column).unwrap_or_default().to_owned()),
             width: headings.len(),
             may_have_hashtags: true,
-            note: None,
+            ..Self::of_columns(columns, title)
         }
+    }
+
+    /// `columns` are the follower's and at least one more.
+    fn of_columns(columns: &[usize], title: impl Fn(usize) -> String) -> Self {
+        let followed: Vec<String> = columns[1..].iter().copied().map(&title).collect();
+        Self {
+            columns: [columns[0], columns[1]],
+            more: columns[2..].to_vec(),
+            ends: [title(columns[0]), followed.join(", ")],
+            ..Self::default()
+        }
+    }
+
+    /// Whether a row has several cells for the followed.
+    pub(super) fn is_list(&self) -> bool {
+        self.reads_rest || !self.more.is_empty()
+    }
+
+    /// Whether a column holds accounts.
+    pub(super) fn reads(&self, column: usize) -> bool {
+        self.columns.contains(&column)
+            || self.more.contains(&column)
+            || self.reads_rest && column > self.columns[1]
+    }
+
+    /// A note on the columns that are not used, if there are any.
+    pub(super) fn unused_note(&self) -> Option<String> {
+        let is_unused = |column: &usize| {
+            !self.reads(*column) && ![self.weight, self.kind].contains(&Some(*column))
+        };
+        let title = |column: usize| match &self.headings {
+            Some(headings) if !headings[column].is_empty() => format!("'{}'", &headings[column]),
+            _ => (column + 1).to_string(),
+        };
+        let unused: StringRecord = (0..self.width).filter(is_unused).map(title).collect();
+        let help = match self.weight {
+            None if !self.is_list() => ": name one in 'weights' if a 0 there means no tie",
+            _ => "",
+        };
+        (!unused.is_empty())
+            .then(|| format!("some columns are not used ({}){help}", shown(&unused)))
     }
 }
 
 /// The columns that the user has named, in a table that begins with `row`.
-fn chosen(choice: &[ColumnChoice; 2], row: &StringRecord) -> Result<[usize; 2], String> {
-    let place = |one: &ColumnChoice| match one {
-        ColumnChoice::Number(number) => number.checked_sub(1).filter(|place| *place < row.len()),
-        ColumnChoice::Heading(name) => row
-            .iter()
-            .position(|cell| cell.to_lowercase() == name.trim().to_lowercase()),
-    };
-    match choice.each_ref().map(place) {
-        [Some(follower), Some(followed)] if follower != followed => Ok([follower, followed]),
-        _ => Err(format!(
-            "its first row is {}: give 'columns' two of these headings, or two numbers from 1 to {}",
+fn chosen(choice: &[ColumnChoice], row: &StringRecord) -> Result<Vec<usize>, String> {
+    let columns: Option<Vec<usize>> = choice.iter().map(|one| one.among(row)).collect();
+    let columns = columns.filter(|all| all.len() > 1 && !all[1..].contains(&all[0]));
+    columns.ok_or_else(|| {
+        format!(
+            "its first row is {}: give 'columns' two or more of these headings, or numbers from 1 to {}",
             shown(row),
             row.len()
-        )),
-    }
+        )
+    })
 }
 
-fn shown(row: &StringRecord) -> String {
+pub(super) fn shown(row: &StringRecord) -> String {
     parlor_model::text::shorten(&super::composed(&Vec::from_iter(row).join(", ")), 200)
+}
+
+/// Adds the heading that R leaves out above its row names, and returns whether it did.
+pub(super) fn add_corner(sample: &mut [StringRecord]) -> bool {
+    let first = sample.iter().position(|row| !is_blank(row)).unwrap_or(0);
+    let is_lacking = lacks_corner(&sample[first..sample.len().min(first + SAMPLE_ROWS)]);
+    if is_lacking {
+        sample[first] = std::iter::once("").chain(&sample[first]).collect();
+    }
+    is_lacking
 }
 
 /// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it.
@@ -217,7 +230,9 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
                 && is_whole(&row[0])
                 && numbers.insert(&row[0])
                 && !row[headings.len()].is_empty()
-                && (headings.len() > 2 || is_whole(&row[1]) == is_whole(&row[2]))
+                && (headings.len() > 2
+                    || is_missing(&row[2])
+                    || is_whole(&row[1]) == is_whole(&row[2]))
         })
 }
 
@@ -231,33 +246,10 @@ fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 
     }
     names.try_into().map_err(|_| {
         format!(
-            "its columns are called {}: set 'columns' under [follows], or name the column of the followers \
+            "its columns are called {}: set 'columns' or layout = \"lists\" under [follows], or name the column of the followers \
              'source', and that of the followed 'target'", shown(headings)
         )
     })
-}
-
-/// A heading in lower case, without separators.
-fn word(heading: &str) -> String {
-    let letters = heading.chars().filter(|c| c.is_alphanumeric());
-    letters.flat_map(char::to_lowercase).collect()
-}
-
-/// Strips the words that only say that a column holds accounts, such as "user" and "id", from a heading.
-fn core(heading: &str) -> String {
-    let mut core = word(heading);
-    let shorter = |core: &str| {
-        let strip = |around: &&str| {
-            core.strip_prefix(around)
-                .or_else(|| core.strip_suffix(around))
-        };
-        let mut rests = AROUND.iter().filter_map(strip);
-        rests.find(|rest| !rest.is_empty()).map(str::to_owned)
-    };
-    while let Some(rest) = shorter(&core) {
-        core = rest;
-    }
-    core
 }
 
 /// True if the next row has names of the same form: `user1,user2` above `user2,user3` is not a heading row.
@@ -271,50 +263,12 @@ fn is_like(row: &StringRecord, below: &StringRecord, columns: [usize; 2]) -> boo
         .all(|column| form(row, *column) == form(below, *column))
 }
 
-/// The follower and followed columns, identified by their headings.
-pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
-    let cores: Vec<String> = row.iter().map(core).collect();
-    let column = |heading: &str| cores.iter().position(|core| core == heading);
-    let pair = |(one, other): &(&str, &str)| Some([column(one)?, column(other)?]);
-    // "a,b" may be two people.
-    let is_sure = |columns: &[usize; 2]| columns.iter().all(|column| word(&row[*column]).len() > 1);
-    HEADINGS.iter().filter_map(pair).find(is_sure)
-}
-
-/// Whether a heading names one of a table's other usual columns.
-fn is_metadata(word: &str) -> bool {
-    matches!(
-        word,
-        "" | "id"
-            | "index"
-            | "key"
-            | "type"
-            | "label"
-            | "kind"
-            | "weight"
-            | "count"
-            | "value"
-            | "strength"
-            | "n"
-            | "t"
-            | "time"
-            | "timestamp"
-            | "date"
-            | "year"
-            | "remarks"
-            | "note"
-            | "comment"
-            | "sign"
-            | "edgeid"
-            | "interval"
-    )
-}
-
 /// Whether a first row without a known pair is a heading row: words above numbers, or next to known headings.
-fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
+pub(super) fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let column = |place: usize| body.iter().filter_map(move |row| row.get(place));
     let is_above_numbers = |place: &usize| {
-        let has_cells = column(*place).next().is_some();
+        // A column of friends may hold nothing but NA.
+        let has_cells = column(*place).any(|cell| !is_missing(cell));
         has_cells && column(*place).all(is_number) && !is_number(&row[*place])
     };
     let above_numbers: Vec<usize> = (0..row.len()).filter(is_above_numbers).collect();
@@ -342,21 +296,22 @@ fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
             || row.len() > 2 && (0..row.len()).any(|place| is_known(place) && is_long(place)))
 }
 
+/// Whether a cell can be part of a column of numbers, as a missing value can.
 pub(super) fn is_number(cell: &str) -> bool {
     let cell = cell.trim();
-    cell.is_empty() || cell.replace(',', ".").parse::<f64>().is_ok()
+    is_missing(cell) || cell.replace(',', ".").parse::<f64>().is_ok()
 }
 
 /// A date or a time of day.
-fn is_time(cell: &str) -> bool {
+pub(super) fn is_time(cell: &str) -> bool {
     let is_part = |c: char| c.is_ascii_digit() || "-/.:+ TZ".contains(c);
     cell.chars().all(is_part)
         && (cell.contains(':') || cell.len() <= 10 && cell.matches(['-', '/', '.']).count() == 2)
 }
 
 /// Guesses the columns of a table without headings: the first two, unless the first holds times or line numbers.
-fn guess_columns(rows: &[StringRecord]) -> [usize; 2] {
-    let width = rows.iter().map(StringRecord::len).min().unwrap_or(0);
+fn guess_columns(rows: &[&StringRecord]) -> [usize; 2] {
+    let width = rows.iter().map(|row| row.len()).min().unwrap_or(0);
     if width < 3 {
         return [0, 1];
     }

@@ -1,10 +1,12 @@
-//! What the comments above a table declare, as SNAP, KONECT and Matrix Market write it.
+//! What the comments above a table declare, as SNAP, KONECT, networkx and Matrix Market write it.
 
 #[derive(Debug, Default)]
 pub(super) struct Declared {
     pub(super) is_undirected: bool,
     /// The two columns number different things, such as people and events.
     pub(super) is_bipartite: bool,
+    /// networkx writes the time above its adjacency lists, and above no other table.
+    pub(super) is_adjacency_list: bool,
     /// The number of rows that a Matrix Market file declares. Its first row holds the size, not a tie.
     pub(super) size: Option<u32>,
 }
@@ -27,7 +29,10 @@ impl Declared {
                 .filter(|word| !word.is_empty())
         };
 
-        let mut declared = Self::default();
+        let mut declared = Self {
+            is_adjacency_list: comments.contains("# gmt "),
+            ..Self::default()
+        };
         match words().next() {
             Some("matrixmarket") => {
                 let banner: Vec<_> = words().take(5).collect();

@@ -1,6 +1,8 @@
 //! GML: `graph [ node [ id 1 label "Ann" ] edge [ source 1 target 2 ] ]`.
 
-use super::{Edge, GraphBuilder, Nodes, starts_with_word};
+use super::builder::{Edge, GraphBuilder, Nodes};
+use super::cells::weight;
+use super::starts_with_word;
 use crate::markup::unescaped;
 
 const DEPTH_MAX: usize = 64;
@@ -35,6 +37,7 @@ struct GmlItem {
     label: Option<String>,
     source: Option<String>,
     target: Option<String>,
+    weight: Option<f64>,
 }
 
 pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
@@ -55,7 +58,8 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
                     }
                     Some("edge") if open.len() == 1 => {
                         let ends = item.source.take().zip(item.target.take());
-                        edges.push(ends.ok_or("an edge has no source or no target")?);
+                        let ends = ends.ok_or("an edge has no source or no target")?;
+                        edges.push((ends, item.weight));
                     }
                     None => return Err("a ']' closes nothing".to_owned()),
                     Some(_) => {}
@@ -87,6 +91,8 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
             ([_, _], "label" | "name") => item.label = Some(value),
             ([_, _], "source") => item.source = Some(value),
             ([_, _], "target") => item.target = Some(value),
+            ([_, _], "weight") => item.weight = weight(&value),
+            ([_, _], "value") => item.weight = item.weight.or(weight(&value)),
             _ => {}
         }
     }
@@ -94,7 +100,8 @@ pub(super) fn read(mut text: &str, graph: &mut GraphBuilder) -> Result<(), Strin
     if !open.is_empty() {
         return Err("it ends in the middle of a list".to_owned());
     }
-    let edges = edges.into_iter().map(|(source, target)| Edge {
+    let edges = edges.into_iter().map(|((source, target), weight)| Edge {
+        weight,
         source,
         target,
         is_mutual: !is_directed,

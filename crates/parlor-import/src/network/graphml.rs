@@ -1,10 +1,11 @@
 //! GraphML, as experiments, networkx, igraph, Gephi and yEd write it, and GEXF, which differs in a few names.
 
-use super::{Edge, GraphBuilder, Nodes};
+use super::builder::{Edge, GraphBuilder, Nodes};
+use super::cells::weight;
 use crate::markup::{attribute, unescaped};
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 /// Attributes that hold an account's name.
 const LABELS: [&str; 5] = ["label", "name", "screen_name", "username", "title"];
@@ -23,6 +24,7 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
         match event {
             Event::Start(element) => document.start(&element, false)?,
             Event::Empty(element) => document.start(&element, true)?,
+            Event::Text(words) if document.is_in_weight => document.set_weight(&words),
             Event::Text(words) => document.add_to_label(&words),
             Event::CData(words) => document.add_to_label(&words),
             Event::GeneralRef(name) => {
@@ -52,6 +54,10 @@ struct GraphDocument {
     node: Option<(String, Option<(usize, String)>)>,
     /// The rank of the open `data` element, if it holds a label.
     data: Option<usize>,
+    /// The keys of the edges' weights. networkx writes one for each type of number.
+    weights: HashSet<String>,
+    /// True inside the `data` element that holds the last edge's weight.
+    is_in_weight: bool,
     has_graph: bool,
     /// True if edges go both ways unless they say otherwise.
     is_mutual: bool,
@@ -77,6 +83,10 @@ impl GraphDocument {
                 let name = attribute(element, "attr.name").unwrap_or_default();
                 let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
                 self.labels.extend(attribute(element, "id").zip(rank));
+                let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
+                if is_of_edges && name.eq_ignore_ascii_case("weight") {
+                    self.weights.extend(attribute(element, "id"));
+                }
             }
             "node" => {
                 let id = attribute(element, "id").ok_or("a node has no id")?;
@@ -89,6 +99,7 @@ impl GraphDocument {
             "edge" => self.edges.push(edge(element, self.is_mutual)?),
             "data" if !is_empty => {
                 let key = attribute(element, "key");
+                self.is_in_weight = key.as_ref().is_some_and(|key| self.weights.contains(key));
                 self.data = key.and_then(|key| self.labels.get(&key).copied());
             }
             _ => {}
@@ -99,13 +110,22 @@ impl GraphDocument {
     /// Handles an end tag.
     fn end(&mut self, name: &str) {
         match name {
-            "data" => self.data = None,
+            "data" => {
+                self.data = None;
+                self.is_in_weight = false;
+            }
             "node" => {
                 if let Some((id, label)) = self.node.take() {
                     self.nodes.add(&id, label.map(|(_, label)| label));
                 }
             }
             _ => {}
+        }
+    }
+
+    fn set_weight(&mut self, text: &str) {
+        if let Some(edge) = self.edges.last_mut() {
+            edge.weight = weight(text.trim());
         }
     }
 
@@ -127,6 +147,7 @@ fn edge(element: &BytesStart<'_>, is_mutual: bool) -> Result<Edge, String> {
     Ok(Edge {
         source: end("source")?,
         target: end("target")?,
+        weight: attribute(element, "weight").and_then(|text| weight(&text)),
         is_mutual: match attribute(element, "directed")
             .or_else(|| attribute(element, "type"))
             .as_deref()

@@ -1,8 +1,10 @@
 //! Adjacency matrices: a row and a column for each account, with or without names.
 
-use super::GraphBuilder;
-use super::columns::{columns_of, is_blank};
-use super::rows::TableText;
+use super::builder::GraphBuilder;
+use super::cells::{is_missing, weight};
+use super::columns::is_blank;
+use super::headings::columns_of;
+use super::rows::{TableRow, TableText};
 use csv::StringRecord;
 use std::collections::HashSet;
 
@@ -18,16 +20,9 @@ pub(super) struct MatrixLayout {
 
 /// Whether a cell stands for a tie. Returns `None` if the cell cannot be part of a matrix.
 fn tie(cell: &str) -> Option<bool> {
-    match cell.trim() {
-        "" | "0" | "False" | "FALSE" | "false" => Some(false),
-        "1" | "True" | "TRUE" | "true" => Some(true),
-        cell if is_missing(cell) => Some(false),
-        cell => Some(cell.replace(',', ".").parse::<f64>().ok()? != 0.0),
-    }
-}
-
-fn is_missing(cell: &str) -> bool {
-    matches!(cell.trim(), "NA" | "NaN" | "nan" | "-")
+    let cell = cell.trim();
+    let is_tie = weight(cell).map(|weight| weight != 0.0);
+    is_tie.or_else(|| is_missing(cell).then_some(false))
 }
 
 impl MatrixLayout {
@@ -120,7 +115,10 @@ impl MatrixLayout {
         let mut is_heading = self.has_headings;
         let mut in_order = self.names.iter();
         let mut missing = 0;
-        while let Some((_, line, row)) = rows.next()? {
+        while let Some(TableRow {
+            line, cells: row, ..
+        }) = rows.next()?
+        {
             if is_blank(row) || std::mem::take(&mut is_heading) {
                 continue;
             }
@@ -135,9 +133,14 @@ impl MatrixLayout {
             };
             let follower = graph.account(name.unwrap_or_default()).map_err(wrong)?;
             for (name, cell) in self.names.iter().zip(cells) {
+                let cell = cell.trim();
+                if cell == "0" || cell.is_empty() {
+                    continue;
+                }
                 missing += usize::from(is_missing(cell));
                 if tie(cell)
                     .ok_or_else(|| wrong("has a cell that is no number: write 0 or 1".to_owned()))?
+                    && graph.is_tie(weight(cell), place)
                 {
                     let ends = (follower, graph.account(name).map_err(wrong)?);
                     graph.follow(ends, is_mutual, place).map_err(wrong)?;

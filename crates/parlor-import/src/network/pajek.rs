@@ -1,6 +1,8 @@
 //! Pajek's `.net`: accounts under `*Vertices`, then follows under `*Arcs`, or mutual ties under `*Edges`.
 
-use super::{ACCOUNTS_MAX, GraphBuilder, Nodes, starts_with_word};
+use super::builder::{GraphBuilder, Nodes};
+use super::cells::weight;
+use super::{ACCOUNTS_MAX, starts_with_word};
 use std::collections::HashMap;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -70,12 +72,16 @@ pub(super) fn read(text: &str, graph: &mut GraphBuilder) -> Result<(), String> {
                 if followed.is_empty() && !is_list {
                     return Err(wrong("has one account, but two are needed".to_owned()));
                 }
-                // Anything after a pair is a weight.
+
+                // The number after a pair is its weight.
                 let most = if is_list { usize::MAX } else { 1 };
+                let weight = followed.split_whitespace().nth(most).and_then(weight);
                 for id in followed.split_whitespace().take(most) {
                     let ends = (follower, place(id)?);
                     let shown = || format!("line {number}");
-                    graph.follow(ends, is_mutual, shown).map_err(wrong)?;
+                    if graph.is_tie(weight, shown) {
+                        graph.follow(ends, is_mutual, shown).map_err(wrong)?;
+                    }
                 }
             }
             _ => {}

@@ -1,5 +1,6 @@
 //! Splits a table into rows and cells.
 
+use super::cells;
 use csv::{Reader, ReaderBuilder, StringRecord};
 use std::borrow::Cow;
 use std::str::Split;
@@ -35,8 +36,8 @@ impl<'a> TableText<'a> {
     pub(super) fn trimmed(&self) -> impl Iterator<Item = StringRecord> {
         let mut rows = self.rows();
         std::iter::from_fn(move || {
-            let (_, _, row) = rows.next().ok()??;
-            Some(row.iter().map(str::trim).collect())
+            let row = rows.next().ok()??;
+            Some(row.cells.iter().map(str::trim).collect())
         })
     }
 }
@@ -66,6 +67,13 @@ fn without_attributes(line: &str) -> &str {
         .or_else(|| line.strip_suffix("{}"));
     pair.and_then(|pair| pair.strip_suffix(|c| c == ' ' || SEPARATORS.contains(&c)))
         .unwrap_or(line)
+}
+
+/// The weight in one of NetworkX's dictionaries: `{'weight': 2}`, `{'weight': np.float64(2.0)}`.
+fn weight_in(attributes: &str) -> Option<f64> {
+    let (_, rest) = attributes.split_once("'weight':")?;
+    let value = rest.split([',', '}', ')']).next()?;
+    cells::weight(value.rsplit('(').next()?.trim())
 }
 
 /// Skips a first line that is not part of the table: Excel's separator hint, or a code fence.
@@ -106,7 +114,13 @@ fn separator(text: &str) -> Option<char> {
 
     let occurs = |separator: &char| lines.iter().any(|line| line.contains(*separator));
     let is_pair = |line: &&str| line.split_whitespace().nth(1).is_some();
+    // Under the headings `name,friends`, the semicolons of `ann,bo;cy` are inside a cell.
+    let is_in_all = |separator: &char| lines.iter().all(|line| splits(&line, *separator));
+    let is_in_first = |separator: &char| lines.iter().take(1).any(|line| line.contains(*separator));
     match SEPARATORS.into_iter().find(has) {
+        Some(found) if !is_in_first(&found) => {
+            SEPARATORS.into_iter().find(is_in_all).or(Some(found))
+        }
         None if !lines.iter().all(is_pair) => SEPARATORS.into_iter().find(occurs),
         found => found,
     }
@@ -124,6 +138,16 @@ pub(crate) fn csv_reader(text: &str, separator: u8) -> Reader<&[u8]> {
         .flexible(true)
         .delimiter(separator)
         .from_reader(text.as_bytes())
+}
+
+/// One row of a table.
+pub(super) struct TableRow<'a> {
+    /// Counted from 1, without comments.
+    pub(super) number: usize,
+    pub(super) line: u64,
+    pub(super) cells: &'a StringRecord,
+    /// The weight in the dictionary behind the cells.
+    pub(super) weight: Option<f64>,
 }
 
 /// The rows of a table, skipping comments.
@@ -193,14 +217,19 @@ impl<'a> Rows<'a> {
         !is_data
     }
 
-    /// The next row, with its 1-based number and its line.
-    pub(super) fn next(&mut self) -> Result<Option<(usize, u64, &StringRecord)>, String> {
+    pub(super) fn next(&mut self) -> Result<Option<TableRow<'_>>, String> {
         loop {
+            let mut weight = None;
             let line = match &mut self.source {
                 RowReader::Quoted(reader) => {
                     let read = reader.read_record(&mut self.row);
                     if !read.map_err(|error| format!("can't be read as a table: {error}"))? {
                         return Ok(None);
+                    }
+                    let is_dictionary = |cell: &&str| *cell == "{}" || cell.starts_with("{'");
+                    if let Some(attributes) = self.row.get(2).filter(is_dictionary) {
+                        weight = weight_in(attributes);
+                        self.row.truncate(2);
                     }
                     self.row.position().map_or(0, csv::Position::line)
                 }
@@ -214,7 +243,12 @@ impl<'a> Rows<'a> {
                     };
                     *line += 1;
                     self.row.clear();
-                    split(text, *separator, &mut self.row);
+                    let text = text.trim_end_matches('\r');
+                    let pair = without_attributes(text);
+                    if pair.len() < text.len() {
+                        weight = weight_in(&text[pair.len()..]);
+                    }
+                    split(pair, *separator, &mut self.row);
                     *line
                 }
             };
@@ -223,14 +257,18 @@ impl<'a> Rows<'a> {
                 continue;
             }
             self.number += 1;
-            return Ok(Some((self.number, line, &self.row)));
+            return Ok(Some(TableRow {
+                number: self.number,
+                line,
+                cells: &self.row,
+                weight,
+            }));
         }
     }
 }
 
 /// Splits a line that has no quotes, or is separated by spaces, into `row`.
 fn split(line: &str, separator: Option<char>, row: &mut StringRecord) {
-    let line = without_attributes(line.trim_end_matches('\r'));
     let Some(separator) = separator else {
         let mut is_quoted = false;
         let names = line.split(|c: char| {

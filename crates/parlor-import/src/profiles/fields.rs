@@ -1,6 +1,7 @@
 //! Identifies the columns of a profiles file by their headings.
 
 use super::{ProfileRecord, plain_name, values};
+use crate::network::cells::{is_missing, plain};
 
 /// Headings for an account's name, the likeliest to be unique first.
 const NAMES: [&str; 13] = [
@@ -20,6 +21,40 @@ const NAMES: [&str; 13] = [
 ];
 /// The headings in [`NAMES`] whose columns hold ids.
 const IDS: [&str; 3] = ["agentid", "userid", "id"];
+/// Words in other headings that announce ids: `new_id`, `Node`, `vertex name`.
+const ID_WORDS: [&str; 8] = [
+    "id",
+    "ids",
+    "uid",
+    "idx",
+    "identifier",
+    "node",
+    "nodeid",
+    "vertex",
+];
+/// Words in the headings of numbers that may differ for all accounts, but identify nobody.
+const MEASURE_WORDS: [&str; 20] = [
+    "rank",
+    "ranking",
+    "order",
+    "score",
+    "count",
+    "degree",
+    "indegree",
+    "outdegree",
+    "centrality",
+    "followers",
+    "friends",
+    "posts",
+    "views",
+    "likes",
+    "days",
+    "years",
+    "seniority",
+    "tenure",
+    "level",
+    "size",
+];
 /// Headings for a persona, the most detailed first.
 const PERSONAS: [&str; 6] = [
     "persona",
@@ -62,15 +97,27 @@ const FIELDS: [&[&str]; 7] = [
     &["previoustweets", "texts"],
 ];
 
+/// What a column's heading says about whether its values identify accounts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ColumnRole {
+    /// Names or ids.
+    Id,
+    Unknown,
+    /// Row numbers, as pandas and R write them.
+    Index,
+    Measure,
+}
+
 /// Which column of a table holds which field.
 pub(super) struct ProfileLayout {
-    pub(super) name: usize,
-    /// Other columns by which a network may name accounts.
-    pub(super) aliases: Vec<usize>,
-    /// The aliases that hold row numbers, as pandas and R write them.
-    pub(super) indexes: Vec<usize>,
-    /// Columns of ids.
-    ids: Vec<usize>,
+    /// The column that the accounts are called by.
+    pub(super) name: Option<usize>,
+    /// The columns that have one of the headings in [`NAMES`], in that order.
+    pub(super) names: Vec<usize>,
+    /// One for each column.
+    pub(super) roles: Vec<ColumnRole>,
+    /// Columns of ids, as opposed to names.
+    pub(super) ids: Vec<usize>,
     /// Whether the follows are OASIS's lists of row numbers.
     pub(super) follows_by_number: bool,
     has_followers: bool,
@@ -86,11 +133,10 @@ pub(super) struct ProfileLayout {
 }
 
 impl ProfileLayout {
-    /// Returns `None` if no column holds account names.
-    pub(super) fn find(headings: &[String]) -> Option<Self> {
+    pub(super) fn find(headings: &[String]) -> Self {
         let words: Vec<String> = headings.iter().map(|heading| word(heading)).collect();
         let column = |name: &str| words.iter().position(|word| word == name);
-        let mut names = NAMES.into_iter().filter_map(column);
+        let names: Vec<usize> = NAMES.into_iter().filter_map(column).collect();
         let topics = headings.iter().enumerate().filter(|(column, _)| {
             !FIELDS[ProfileField::Interests as usize].contains(&words[*column].as_str())
         });
@@ -101,13 +147,24 @@ impl ProfileLayout {
             "x" => *column < 2 && !words.iter().any(|word| word == "y"),
             word => word == "index" || word.starts_with("unnamed0"),
         };
-        let indexes: Vec<usize> = (0..words.len()).filter(is_index).collect();
+        let role = |column: usize| match role_of(&headings[column]) {
+            _ if names.contains(&column) => ColumnRole::Id,
+            _ if is_index(&column) => ColumnRole::Index,
+            role => role,
+        };
+        let roles: Vec<ColumnRole> = (0..words.len()).map(role).collect();
+        let is_other_id = |it: &usize| roles[*it] == ColumnRole::Id && !names.contains(it);
+        let other_ids = (0..words.len()).filter(is_other_id);
 
         let mut layout = Self {
-            name: names.next()?,
-            aliases: names.chain(indexes.iter().copied()).collect(),
-            indexes,
-            ids: IDS.into_iter().filter_map(column).collect(),
+            name: names.first().copied(),
+            ids: IDS
+                .into_iter()
+                .filter_map(column)
+                .chain(other_ids)
+                .collect(),
+            names,
+            roles,
             follows_by_number: column("followingagentidlist").is_some(),
             has_followers: column("followers").is_some(),
             topics: topics
@@ -123,25 +180,47 @@ impl ProfileLayout {
             fields: FIELDS.map(|names| names.iter().find_map(|name| column(name))),
         };
 
-        layout.used = std::iter::once(layout.name)
+        layout.used = (layout.name.into_iter())
             .chain(layout.personas.first().copied())
             .chain(layout.topics.iter().map(|(column, _)| *column))
             .chain(layout.facts.iter().map(|(column, _)| *column))
             .chain(layout.fields.into_iter().flatten())
             .collect();
         layout.used.sort_unstable();
-        Some(layout)
+        layout
+    }
+
+    /// How many headings are recognised.
+    pub(super) fn known(&self) -> usize {
+        self.used.len() + usize::from(self.name.is_none() && !self.ids.is_empty())
+    }
+
+    /// Whether a column holds one of a profile's fields.
+    pub(super) fn has_use(&self, column: usize) -> bool {
+        self.used.contains(&column) || self.personas.contains(&column)
+    }
+
+    /// Without a heading for names, calls the accounts by the `chosen` column, or else by the likeliest that differs
+    /// for all of them. A table without any known heading may have no headings at all, and gets no names.
+    pub(super) fn find_name(&mut self, records: &[ProfileRecord], chosen: Option<usize>) {
+        let is_candidate = |column: &usize| {
+            self.known() > 0
+                && !self.has_use(*column)
+                && self.roles[*column] != ColumnRole::Measure
+                && is_unique(records, *column)
+        };
+        let candidates = (0..self.roles.len()).filter(is_candidate);
+        self.name = chosen.or_else(|| candidates.min_by_key(|column| self.roles[*column]));
+        self.used.extend(self.name);
+        self.used.sort_unstable();
     }
 
     /// Whether a column of ids or row numbers distinguishes people with the same name.
     pub(super) fn tells_apart(&self, records: &[ProfileRecord]) -> bool {
-        let is_unique = |column: &usize| {
-            let mut seen = foldhash::HashSet::default();
-            records
-                .iter()
-                .all(|record| seen.insert(record.cell(*column)))
-        };
-        !self.ids.contains(&self.name) && self.ids.iter().chain(&self.indexes).any(is_unique)
+        let indexes = (0..self.roles.len()).filter(|it| self.roles[*it] == ColumnRole::Index);
+        let mut ids = self.ids.iter().copied().chain(indexes);
+        self.name.is_some_and(|name| !self.ids.contains(&name))
+            && ids.any(|column| is_unique(records, column))
     }
 
     /// Stops using the column of follows if it holds counts rather than accounts, and returns that column.
@@ -152,19 +231,21 @@ impl ProfileLayout {
             records
                 .iter()
                 .map(|record| record.cell(column))
-                .filter(|cell| !values::is_missing(cell))
+                .filter(|cell| !is_missing(cell))
         };
         let names_all = |ids: &usize| {
-            let ids: foldhash::HashSet<_> =
-                records.iter().map(|record| record.cell(*ids)).collect();
+            let ids: foldhash::HashSet<_> = records
+                .iter()
+                .map(|record| plain(record.cell(*ids)))
+                .collect();
             cells()
                 .flat_map(|cell| cell.split(','))
-                .all(|cell| ids.contains(cell))
+                .all(|cell| ids.contains(&plain(cell)))
         };
 
         cells().next()?;
         if !cells().all(values::is_count)
-            || !self.has_followers && self.ids.iter().chain([&self.name]).any(names_all)
+            || !self.has_followers && self.ids.iter().chain(&self.name).any(names_all)
         {
             return None;
         }
@@ -178,15 +259,23 @@ impl ProfileLayout {
         self.fields[field as usize].map_or("", |column| record.cell(column))
     }
 
+    /// The facts that the file has a column for, but this profile lacks.
+    pub(super) fn missing_facts(
+        &self,
+        record: &ProfileRecord,
+    ) -> impl Iterator<Item = &'static str> {
+        let facts = self.facts.iter();
+        facts.filter_map(|(column, fact)| is_missing(record.cell(*column)).then_some(*fact))
+    }
+
     /// A profile's most detailed persona, prefixed with its facts.
     pub(super) fn persona(&self, record: &ProfileRecord) -> String {
-        let filled =
-            |column: usize| Some(record.cell(column)).filter(|cell| !values::is_missing(cell));
+        let filled = |column: usize| Some(record.cell(column)).filter(|cell| !is_missing(cell));
         let persona = self.personas.iter().find_map(|column| filled(*column));
         let facts = self
             .facts
             .iter()
-            .filter_map(|(column, fact)| Some(format!("{fact}: {}", filled(*column)?)));
+            .filter_map(|(column, fact)| Some(format!("{fact}: {}", plain(filled(*column)?))));
         let facts = facts.collect::<Vec<_>>().join(", ");
         match persona {
             Some(persona) if !facts.is_empty() => format!("({facts}) {persona}"),
@@ -194,6 +283,27 @@ impl ProfileLayout {
             None if self.personas.is_empty() => facts,
             None => String::new(),
         }
+    }
+}
+
+fn is_unique(records: &[ProfileRecord], column: usize) -> bool {
+    let mut seen = foldhash::HashSet::default();
+    records
+        .iter()
+        .all(|record| seen.insert(record.cell(column)))
+}
+
+/// The role of a column that has none of the known headings.
+fn role_of(heading: &str) -> ColumnRole {
+    let lower = heading.to_lowercase();
+    let words: Vec<&str> = lower.split(|c: char| !c.is_alphanumeric()).collect();
+    let has_any = |known: &[&str]| words.iter().any(|word| known.contains(word));
+    if has_any(&MEASURE_WORDS) {
+        ColumnRole::Measure
+    } else if has_any(&ID_WORDS) || heading.ends_with("Id") || heading.ends_with("ID") {
+        ColumnRole::Id
+    } else {
+        ColumnRole::Unknown
     }
 }
 

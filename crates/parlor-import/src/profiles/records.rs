@@ -95,7 +95,7 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
     // Pick the heading row and the separator that give the most recognised columns.
     let tried = SEPARATORS.into_iter().flat_map(|separator| {
         rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
-            let known = ProfileLayout::find(&row.cells).map_or(0, |layout| layout.used.len());
+            let known = ProfileLayout::find(&row.cells).known();
             (known, std::cmp::Reverse(row.line), separator, row)
         })
     });

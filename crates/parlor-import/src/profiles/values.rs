@@ -1,5 +1,6 @@
 //! Parses the cells of a profile: numbers, lists and interests, as people and programs write them.
 
+use crate::network::cells::{entries, is_missing};
 use crate::network::composed;
 use parlor_model::text::shorten;
 use std::ops::RangeInclusive;
@@ -9,12 +10,6 @@ const LISTED_INTEREST: f64 = 0.8;
 
 /// The error message and the suggested fix for a cell.
 pub(super) type CellProblem = (String, String);
-
-/// Whether a cell is a missing value, as spreadsheets, R and pandas write one.
-pub(super) fn is_missing(cell: &str) -> bool {
-    let nothing = ["", "na", "n/a", "#n/a", "nan", "null", "-", "–", "—"];
-    nothing.iter().any(|word| cell.eq_ignore_ascii_case(word))
-}
 
 /// Parses a number within `range`, accepting a decimal comma or a percentage; `None` if it is missing.
 pub(crate) fn number(
@@ -42,46 +37,12 @@ pub(crate) fn number(
     }
 }
 
-/// Splits `a; b`, `a, b`, `a|b`, or a JSON or Python list or dictionary into its entries.
-pub(super) fn list(cell: &str) -> Vec<String> {
-    let inside = cell
-        .trim_start_matches(['[', '{'])
-        .trim_end_matches([']', '}']);
-    let is_code = inside.len() < cell.len();
-    let has_other = !is_code && inside.contains([';', '|']);
-    let mut entries = vec![String::new()];
-    let mut quote = None;
-    let mut rest = inside.chars().peekable();
-    while let Some(c) = rest.next() {
-        let Some(entry) = entries.last_mut() else {
-            break;
-        };
-        // A decimal comma, as in `health=0,5`.
-        let is_decimal = !is_code
-            && entry.contains(['=', ':'])
-            && !entry.contains(['.', ','])
-            && rest.peek().is_some_and(char::is_ascii_digit);
-        match (c, quote) {
-            (_, Some(open)) if c == open => quote = None,
-            (_, Some(_)) => entry.push(c),
-            ('"' | '\'', None) if entry.trim().is_empty() || is_code => quote = Some(c),
-            (';' | '|' | '\n', None) => entries.push(String::new()),
-            (',', None) if !has_other && !is_decimal => entries.push(String::new()),
-            _ => entry.push(c),
-        }
-    }
-    let entries = entries.iter().map(|entry| entry.trim());
-    entries
-        .filter(|entry| !is_missing(entry))
-        .map(str::to_owned)
-        .collect()
-}
-
 /// Parses interests from `health=0.6; sport=-0.2`, `{"health": 0.6}`, or a plain list of topics.
 pub(super) fn interests(cell: &str) -> Vec<Result<(String, f64), CellProblem>> {
     let is_dictionary = cell.starts_with('{');
-    list(cell)
+    entries(cell)
         .iter()
+        .filter(|entry| !is_missing(entry))
         .map(|entry| interest(entry, is_dictionary))
         .collect()
 }

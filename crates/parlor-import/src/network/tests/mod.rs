@@ -1,3 +1,5 @@
+mod cells;
+
 use super::*;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -112,7 +114,7 @@ fn the_summary_gives_the_counts_and_the_columns() {
 
 #[test]
 fn an_undirected_self_follow_counts_once() {
-    let list = parse("Source,Target,Type,Id\nann,bo,Undirected,0\nbo,bo,Undirected,1\n");
+    let list = parse("Source,Target,Type\nann,bo,Undirected\nbo,bo,Undirected\n");
     assert_eq!(
         list.notes,
         ["somebody follows themselves (1, the first in line 3): left out"]
@@ -173,15 +175,14 @@ fn graphs_of_other_programs_are_read() {
 #[test]
 fn a_malformed_file_is_rejected_with_the_reason_and_line() {
     for (text, wrong) in [
-        (&b"ann,bo\nann\n"[..], "line 2 has one name"),
-        (b"source,target\nann,\n", "line 2 has an empty name"),
+        (&b"ann,bo\nann cy\n"[..], "line 2 has one name"),
         (
             b"target,weight\nann,1.5\nbo,2\n",
             "name the column of the followers 'source'",
         ),
         (b"\0\xff\xfe\x00\x01", "this is not text"),
         (b"", "fewer than two"),
-        (b"{\"nodes\": []}", "graphs in JSON"),
+        (b"{\"nodes\": []}", "this is JSON"),
         (b"<rss/>", "not GraphML"),
         (b"*Vertices 2\n*Arcs\n1 3\n", "line 3 names '3'"),
         (b"ann,ann\nbo,bo\n", "nobody in it follows anybody"),
@@ -283,7 +284,7 @@ proptest! {
 
 #[test]
 fn lines_ending_in_a_carriage_return_are_counted() {
-    let error = read(b"source,target\r\"ann\",bo\rbo,cy\rcy,ann\rdee\r").unwrap_err();
+    let error = read(b"source,target\r\"ann\",bo\rbo,cy\rcy,ann\rdee ann\r").unwrap_err();
     assert!(error.contains("line 5 has one name"), "{error}");
 }
 
@@ -369,7 +370,7 @@ fn options_override_the_guesses() {
         let options = NetworkOptions {
             columns: serde_json::from_str(columns).unwrap(),
             directed,
-            headings: None,
+            ..NetworkOptions::default()
         };
         EdgeList::parse(&FileText::of(text.as_bytes()).unwrap(), &options)
             .map(|list| in_short(&list))

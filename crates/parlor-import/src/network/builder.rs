@@ -1,0 +1,226 @@
+//! Collects the accounts and follows that the readers of all formats find.
+
+use super::cells::is_digits;
+use super::tally::ReadingTally;
+use super::{
+    ACCOUNTS_MAX, EdgeList, FOLLOWS_MAX, NAME_BYTES_MAX, NetworkOptions, TieSample, WeightChoice,
+    composed, is_space_or_invisible,
+};
+use indexmap::IndexSet;
+use std::collections::{HashMap, HashSet};
+use unicode_normalization::UnicodeNormalization;
+
+#[derive(Debug, Default)]
+pub(super) struct GraphBuilder {
+    /// Overrides what the file says.
+    directed: Option<bool>,
+    ids: Vec<String>,
+    pub(super) ties: TieSample,
+    pub(super) names: IndexSet<String, foldhash::fast::FixedState>,
+    pub(super) follows: Vec<(u32, u32)>,
+    pub(super) ends: Option<[String; 2]>,
+    ignores_weights: bool,
+    pub(super) tally: ReadingTally,
+    pub(super) notes: Vec<String>,
+}
+
+impl GraphBuilder {
+    pub(super) fn new(options: &NetworkOptions) -> Self {
+        Self {
+            directed: options.directed,
+            ignores_weights: options.weights == Some(WeightChoice::Used(false)),
+            ..Self::default()
+        }
+    }
+
+    /// Returns an account's index, adding the account if it is new.
+    pub(super) fn account(&mut self, name: &str) -> Result<u32, String> {
+        let name = name.trim_matches(is_space_or_invisible);
+        if name.is_empty() {
+            return Err("has an empty name".to_owned());
+        }
+        if name.len() > NAME_BYTES_MAX {
+            return Err(format!("has a name of more than {NAME_BYTES_MAX} bytes"));
+        }
+
+        let place = match self.names.get_index_of(name) {
+            Some(place) => place,
+            None => self.names.insert_full(composed(name)).0,
+        };
+        if self.names.len() > ACCOUNTS_MAX as usize {
+            return Err(format!(
+                "names more than {ACCOUNTS_MAX} accounts, which is the limit"
+            ));
+        }
+        u32::try_from(place).map_err(|error| error.to_string())
+    }
+
+    /// Whether a tie with this weight exists. Weights that are not plainly 1 are counted for the notes.
+    pub(super) fn is_tie(&mut self, weight: Option<f64>, place: impl Fn() -> String) -> bool {
+        let Some(weight) = weight.filter(|weight| !self.ignores_weights && *weight != 1.0) else {
+            return true;
+        };
+        let occurrences = if weight == 0.0 {
+            &mut self.tally.zero_weights
+        } else if weight < 0.0 {
+            &mut self.tally.negative_weights
+        } else {
+            &mut self.tally.other_weights
+        };
+        occurrences.add(|| format!("in {}", place()));
+        weight != 0.0
+    }
+
+    /// Adds a follow, and its reverse if it is mutual. Self-follows are skipped, and reported in a note.
+    pub(super) fn follow(
+        &mut self,
+        (follower, followed): (u32, u32),
+        is_mutual: bool,
+        place: impl Fn() -> String,
+    ) -> Result<(), String> {
+        if follower == followed {
+            self.tally.self_follows.add(|| format!("in {}", place()));
+            return Ok(());
+        }
+
+        let is_mutual = self.directed.map_or(is_mutual, |directed| !directed);
+        self.ties.add(
+            &self.names[follower as usize],
+            &self.names[followed as usize],
+            is_mutual,
+        );
+
+        if self.follows.len() + usize::from(is_mutual) >= FOLLOWS_MAX {
+            return Err(format!(
+                "makes more than {FOLLOWS_MAX} follows, which is the limit"
+            ));
+        }
+        self.follows.push((follower, followed));
+        self.follows
+            .extend(is_mutual.then_some((followed, follower)));
+        Ok(())
+    }
+
+    /// The first two names that differ only in case, in the width of their letters, by a full stop at the end, or by
+    /// zeros in front of a number.
+    fn names_alike(&self) -> Option<(&String, &String)> {
+        let mut by_plain_name = foldhash::HashMap::default();
+        self.names.iter().find_map(|name| {
+            let bare = name.trim_end_matches('.');
+            let plain = if is_digits(bare) {
+                let zeros = bare.len() - bare.trim_start_matches('0').len();
+                bare[zeros.min(bare.len() - 1)..].to_owned()
+            } else if bare.is_ascii() {
+                bare.to_ascii_lowercase()
+            } else {
+                bare.nfkc().flat_map(char::to_lowercase).collect()
+            };
+            if plain == *name {
+                return None;
+            }
+            let other = self
+                .names
+                .get(&plain)
+                .or_else(|| by_plain_name.insert(plain, name))?;
+            Some((other, name))
+        })
+    }
+
+    pub(super) fn finish(mut self) -> Result<EdgeList, String> {
+        if self.names.len() < 2 {
+            return Err("it names fewer than two accounts".to_owned());
+        }
+        if self.follows.is_empty() {
+            let reasons: String = self.tally.notes().map(|it| format!("; {it}")).collect();
+            return Err(format!("nobody in it follows anybody{reasons}"));
+        }
+
+        self.tally.deduplicate(&mut self.follows);
+        self.notes.extend(self.tally.notes());
+
+        let spelling_note = self.names_alike().map(|(one, other)| {
+            format!("'{one}' and '{other}' are two accounts: spell them alike if they are one")
+        });
+        let ends = self
+            .ends
+            .unwrap_or_else(|| ["source", "target"].map(str::to_owned));
+        Ok(EdgeList {
+            names: self.names.into_iter().collect(),
+            ids: self.ids,
+            ties: self.ties,
+            follows: self.follows,
+            ends,
+            notes: self.notes,
+            spelling_note,
+        })
+    }
+}
+
+/// The accounts that a graph format lists before its edges: their ids, and human-readable labels.
+#[derive(Debug, Default)]
+pub(super) struct Nodes {
+    pub(super) listed: Vec<(String, Option<String>)>,
+}
+
+impl Nodes {
+    pub(super) fn add(&mut self, id: &str, label: Option<String>) {
+        let label = label.filter(|label| !label.trim().is_empty());
+        self.listed.push((id.to_owned(), label));
+    }
+
+    /// Maps each account's id to its index. Labels are used as names if every account has a unique one.
+    pub(super) fn places(self, graph: &mut GraphBuilder) -> Result<HashMap<String, u32>, String> {
+        let labels: HashSet<&str> = self
+            .listed
+            .iter()
+            .filter_map(|(_, label)| label.as_deref())
+            .collect();
+        let is_labelled = labels.len() == self.listed.len();
+        if !is_labelled && !labels.is_empty() {
+            let note = "some labels are missing or repeated, so accounts are called by their ids";
+            graph.notes.push(note.to_owned());
+        }
+
+        let mut places = HashMap::with_capacity(self.listed.len());
+        for (id, label) in self.listed {
+            let name = label.as_deref().filter(|_| is_labelled).unwrap_or(&id);
+            let place = graph
+                .account(name)
+                .map_err(|wrong| format!("the account '{id}' {wrong}"))?;
+            if is_labelled && graph.ids.len() == place as usize {
+                graph.ids.push(id.clone());
+            }
+            places.insert(id, place);
+        }
+        Ok(places)
+    }
+
+    /// Adds the nodes and the edges between them to the graph.
+    pub(super) fn connect(
+        self,
+        edges: impl IntoIterator<Item = Edge>,
+        graph: &mut GraphBuilder,
+    ) -> Result<(), String> {
+        let places = self.places(graph)?;
+        let place = |id: &String| {
+            let place = places.get(id).copied();
+            place.ok_or_else(|| format!("an edge names '{id}', which is not a node"))
+        };
+        for edge in edges {
+            let ends = (place(&edge.source)?, place(&edge.target)?);
+            let shown = || format!("the edge of '{}'", edge.source);
+            if graph.is_tie(edge.weight, shown) {
+                graph.follow(ends, edge.is_mutual, shown)?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// An edge as written in the file: its ids, whether it goes both ways, and its weight.
+pub(super) struct Edge {
+    pub(super) source: String,
+    pub(super) target: String,
+    pub(super) is_mutual: bool,
+    pub(super) weight: Option<f64>,
+}

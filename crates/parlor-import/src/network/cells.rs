@@ -1,0 +1,91 @@
+//! What a cell means, in networks and profiles alike: a missing value, a whole number, a weight, or a list.
+
+use std::borrow::Cow;
+
+/// How spreadsheets, R, pandas, Stata and databases write a missing value. Case is ignored.
+const MISSING: [&str; 12] = [
+    "", "na", "n/a", "#n/a", "<na>", "nan", "null", "\\n", ".", "-", "–", "—",
+];
+/// Above this, a floating-point number no longer holds every whole number.
+const EXACT_MAX: f64 = 9e15;
+
+/// Whether a trimmed cell is a missing value. Python's `None` is one, but "none" can be an answer.
+pub(crate) fn is_missing(cell: &str) -> bool {
+    cell.len() <= 4
+        && (cell == "None" || MISSING.iter().any(|word| cell.eq_ignore_ascii_case(word)))
+}
+
+/// Whether a trimmed cell that should name an account names nobody. People are called Na and Nan, and no program
+/// writes a missing value that way.
+pub(crate) fn is_nobody(cell: &str) -> bool {
+    !cell.starts_with(|c: char| c.is_ascii_digit())
+        && (is_missing(cell) || cell.eq_ignore_ascii_case("none"))
+        && !matches!(cell, "Na" | "na" | "Nan")
+}
+
+pub(crate) fn is_digits(cell: &str) -> bool {
+    !cell.is_empty() && cell.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// The digits of a whole number that is written as a float: `2.0` by pandas, `1e+05` by R, `2.00e+00` by numpy.
+pub(crate) fn whole_number(cell: &str) -> Option<Cow<'_, str>> {
+    let end = cell.bytes().position(|byte| !byte.is_ascii_digit());
+    let (digits, rest) = cell.split_at(end.filter(|end| *end > 0)?);
+    if rest.len() > 1 && rest.trim_end_matches('0') == "." {
+        return Some(digits.into());
+    }
+
+    let number: f64 = rest.contains("e+").then(|| cell.parse().ok())??;
+    (number.fract() == 0.0 && number < EXACT_MAX).then(|| number.to_string().into())
+}
+
+/// A cell as it is, except that a whole number loses the marks of a float.
+pub(crate) fn plain(cell: &str) -> Cow<'_, str> {
+    whole_number(cell).unwrap_or(cell.into())
+}
+
+/// The number or truth value in a cell that says how strong a tie is.
+pub(super) fn weight(cell: &str) -> Option<f64> {
+    let number = match cell {
+        "0" | "False" | "FALSE" | "false" => 0.0,
+        "1" | "True" | "TRUE" | "true" => 1.0,
+        _ if cell.contains(',') => cell.replace(',', ".").parse().ok()?,
+        _ => cell.parse().ok()?,
+    };
+    Some(number).filter(|number: &f64| !number.is_nan())
+}
+
+/// Splits `a; b`, `a, b`, `a|b`, or a JSON or Python list or dictionary into its entries.
+pub(crate) fn entries(cell: &str) -> Vec<String> {
+    let inside = cell
+        .trim_start_matches(['[', '{'])
+        .trim_end_matches([']', '}']);
+    let is_code = inside.len() < cell.len();
+    let has_other = !is_code && inside.contains([';', '|']);
+    let mut entries = vec![String::new()];
+    let mut quote = None;
+    let mut rest = inside.chars().peekable();
+    while let Some(c) = rest.next() {
+        let Some(entry) = entries.last_mut() else {
+            break;
+        };
+        // A decimal comma, as in `health=0,5`.
+        let is_decimal = !is_code
+            && entry.contains(['=', ':'])
+            && !entry.contains(['.', ','])
+            && rest.peek().is_some_and(char::is_ascii_digit);
+        match (c, quote) {
+            (_, Some(open)) if c == open => quote = None,
+            (_, Some(_)) => entry.push(c),
+            ('"' | '\'', None) if entry.trim().is_empty() || is_code => quote = Some(c),
+            (';' | '|' | '\n', None) => entries.push(String::new()),
+            (',', None) if !has_other && !is_decimal => entries.push(String::new()),
+            _ => entry.push(c),
+        }
+    }
+    let entries = entries.iter().map(|entry| entry.trim());
+    entries
+        .filter(|entry| !entry.is_empty())
+        .map(str::to_owned)
+        .collect()
+}

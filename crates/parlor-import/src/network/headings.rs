@@ -1,0 +1,118 @@
+//! The headings that tables of ties usually have.
+
+use csv::StringRecord;
+
+/// Pairs of headings for the follower and the followed account.
+const HEADINGS: &[(&str, &str)] = &[
+    ("source", "target"),
+    ("follower", "followed"),
+    ("follower", "followee"),
+    ("follower", "following"),
+    ("from", "to"),
+    ("src", "dst"),
+    ("src", "dest"),
+    ("source", "destination"),
+    ("start", "end"),
+    ("tail", "head"),
+    ("sender", "receiver"),
+    ("sender", "recipient"),
+    ("ego", "alter"),
+    ("who", "whom"),
+    ("follower", "user"),
+    ("follower", "id"),
+    ("user", "following"),
+    ("id", "following"),
+    ("user", "friend"),
+    ("id", "friend"),
+    ("name", "friend"),
+    ("name", "friends"),
+    ("user", "friends"),
+    ("id", "friends"),
+    ("name", "follows"),
+    ("user", "follows"),
+    ("id", "follows"),
+    ("follower", "influencer"),
+    ("follower", "leader"),
+    ("quelle", "ziel"),
+    ("von", "nach"),
+    ("source", "cible"),
+    ("origen", "destino"),
+    ("origem", "destino"),
+    ("origine", "destinazione"),
+    ("bron", "doel"),
+    ("источник", "цель"),
+    ("源", "目标"),
+    ("1", "2"),
+    ("a", "b"),
+    ("x", "y"),
+    ("i", "j"),
+];
+/// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
+const AROUND: [&str; 9] = [
+    "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
+];
+
+/// A heading in lower case, without separators.
+pub(super) fn word(heading: &str) -> String {
+    let letters = heading.chars().filter(|c| c.is_alphanumeric());
+    letters.flat_map(char::to_lowercase).collect()
+}
+
+/// Strips the words that only say that a column holds accounts, such as "user" and "id", from a heading.
+fn core(heading: &str) -> String {
+    let mut core = word(heading);
+    let shorter = |core: &str| {
+        let strip = |around: &&str| {
+            core.strip_prefix(around)
+                .or_else(|| core.strip_suffix(around))
+        };
+        let mut rests = AROUND.iter().filter_map(strip);
+        rests.find(|rest| !rest.is_empty()).map(str::to_owned)
+    };
+    while let Some(rest) = shorter(&core) {
+        core = rest;
+    }
+    core
+}
+
+/// The follower and followed columns, identified by their headings.
+pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
+    let cores: Vec<String> = row.iter().map(core).collect();
+    let column = |heading: &str| cores.iter().position(|core| core == heading);
+    let pair = |(one, other): &(&str, &str)| Some([column(one)?, column(other)?]);
+    // "a,b" may be two people.
+    let is_sure = |columns: &[usize; 2]| columns.iter().all(|column| word(&row[*column]).len() > 1);
+    HEADINGS.iter().filter_map(pair).find(is_sure)
+}
+
+pub(super) fn is_weight(word: &str) -> bool {
+    matches!(
+        word,
+        "weight" | "weights" | "freq" | "frequency" | "count" | "n" | "value" | "strength"
+    )
+}
+
+/// Whether a heading names one of a table's other usual columns.
+pub(super) fn is_metadata(word: &str) -> bool {
+    is_weight(word)
+        || matches!(
+            word,
+            "" | "id"
+                | "index"
+                | "key"
+                | "type"
+                | "label"
+                | "kind"
+                | "t"
+                | "time"
+                | "timestamp"
+                | "date"
+                | "year"
+                | "remarks"
+                | "note"
+                | "comment"
+                | "sign"
+                | "edgeid"
+                | "interval"
+        )
+}

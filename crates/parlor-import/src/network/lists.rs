@@ -1,0 +1,247 @@
+//! Recognises tables in which a row holds an account and all whom it follows: questionnaires with a column for each
+//! friend, adjacency lists, and cells with several names.
+
+use super::cells::{entries, is_digits, is_nobody, plain};
+use super::columns::{
+    ColumnLayout, NameSeparator, TITLE_ROWS_MAX, is_blank, is_heading, is_number, is_time,
+};
+use super::headings::{columns_of, is_metadata, word};
+use super::{NetworkOptions, RowLayout};
+use csv::StringRecord;
+use foldhash::{HashMap, HashSet};
+use std::borrow::Cow;
+
+/// The follower's column is looked for among this many.
+const FOLLOWER_COLUMNS_MAX: usize = 30;
+/// Parts of the headings under which people name others.
+const NOMINATIONS: [&str; 9] = [
+    "friend", "alter", "follow", "nomin", "choice", "contact", "neighbo", "peer", "target",
+];
+
+/// The layout of a table whose rows are lists. Returns `None` if they seem to be pairs.
+pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<ColumnLayout> {
+    let is_sure = options.layout == Some(RowLayout::Lists);
+    let first = sample.iter().position(|row| !is_blank(row))?;
+    if !is_sure && sample.iter().all(|row| row.len() < 3) {
+        return None;
+    }
+
+    let headings = match options.headings {
+        Some(false) => None,
+        said => heading_row(sample, first).or(said.map(|_| first)),
+    };
+    let Some(number) = headings else {
+        let is_list = is_sure || is_adjacency_list(&filled(sample));
+        return is_list.then(|| adjacency_list(first));
+    };
+
+    let (headings, body) = (&sample[number], filled(&sample[number + 1..]));
+    let by_values = || {
+        columns_of(headings)
+            .is_none()
+            .then(|| by_values(headings, &body))
+    };
+    let mut layout = match by_numbered_headings(headings, &body).or_else(|| by_values()?) {
+        Some(columns) => ColumnLayout::under(number, headings, &columns),
+        None if is_sure => {
+            // A column of row numbers is skipped, unless the numbered columns of the followed come right behind it.
+            let is_unnumbered = |heading: &str| !heading.ends_with(|c: char| c.is_ascii_digit());
+            let has_index = headings[0].is_empty()
+                && is_all(&body, 0, is_digits)
+                && headings.get(1).is_some_and(is_unnumbered);
+            let follower = usize::from(has_index);
+            let mut layout = ColumnLayout::under(number, headings, &[follower, follower + 1]);
+            "the rest of its row".clone_into(&mut layout.ends[1]);
+            layout.reads_rest = true;
+            layout
+        }
+        None => return None,
+    };
+    layout.notes.push(format!(
+        "each row below the headings is read as an account and those it follows, in {}: set 'columns' or 'headings' if that is wrong",
+        layout.ends[1]
+    ));
+    Some(layout)
+}
+
+/// The layout of a table without headings in which each row's first name follows all others.
+pub(super) fn adjacency_list(first: usize) -> ColumnLayout {
+    let note = "each row is read as an account and all whom it follows: write layout = \"pairs\" if only two of its \
+                cells are accounts, and directed = false if ties go both ways";
+    ColumnLayout {
+        first,
+        columns: [0, 1],
+        reads_rest: true,
+        ends: ["the first name in a row", "the others"].map(str::to_owned),
+        notes: vec![note.to_owned()],
+        ..ColumnLayout::default()
+    }
+}
+
+pub(super) fn filled(rows: &[StringRecord]) -> Vec<&StringRecord> {
+    rows.iter().filter(|row| !is_blank(row)).collect()
+}
+
+/// The names in a column, with whole numbers in one spelling.
+fn names<'a>(body: &[&'a StringRecord], column: usize) -> impl Iterator<Item = Cow<'a, str>> {
+    let cells = body.iter().filter_map(move |row| row.get(column));
+    cells.filter(|cell| !is_nobody(cell)).map(plain)
+}
+
+fn is_all(body: &[&StringRecord], column: usize, test: fn(&str) -> bool) -> bool {
+    names(body, column).all(|name| test(&name))
+}
+
+/// The names in a column, if none of them is there twice.
+fn unique_names<'a>(body: &[&'a StringRecord], column: usize) -> Option<HashSet<Cow<'a, str>>> {
+    let mut seen = HashSet::default();
+    let is_unique = names(body, column).all(|name| seen.insert(name));
+    is_unique.then_some(seen)
+}
+
+/// The row of headings. Unlike names, headings are not repeated in the table.
+fn heading_row(sample: &[StringRecord], first: usize) -> Option<usize> {
+    let mut counts: HashMap<&str, usize> = HashMap::default();
+    for cell in sample.iter().flatten() {
+        *counts.entry(cell).or_default() += 1;
+    }
+    let is_new = |cell: &str| counts[cell] == 1 && !is_number(cell);
+    let is_all_new = |row: &StringRecord| row.iter().all(|cell| cell.is_empty() || is_new(cell));
+
+    let is_recognised = |row: &StringRecord| {
+        let is_nomination = |column: &usize| is_nomination(&row[*column]);
+        is_all_new(row)
+            && (columns_of(row).is_some() || (0..row.len()).filter(is_nomination).count() > 1)
+    };
+    let recognised = sample.iter().take(TITLE_ROWS_MAX).position(is_recognised);
+
+    let (row, body) = (&sample[first], &sample[first + 1..]);
+    let is_above_table = !body.is_empty() && filled(body).iter().all(|it| it.len() == row.len());
+    let is_above_numbers = || is_heading(row, body);
+    recognised
+        .or_else(|| (is_all_new(row) && is_above_table || is_above_numbers()).then_some(first))
+}
+
+fn is_nomination(heading: &str) -> bool {
+    let word = word(heading);
+    NOMINATIONS.iter().any(|part| word.contains(part))
+}
+
+/// The columns of `name,friend1,friend2`, the follower's first. Those of `year,player1,player2` are a pair instead.
+fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usize>> {
+    let mut series: indexmap::IndexMap<String, Vec<usize>> = indexmap::IndexMap::new();
+    for (column, heading) in headings.iter().enumerate() {
+        let stem = word(heading).replace(|c: char| c.is_ascii_digit(), "");
+        series.entry(stem).or_default().push(column);
+    }
+    series.retain(|stem, columns| !stem.is_empty() && columns.len() > 1);
+    series.sort_by_cached_key(|stem, _| !is_nomination(stem));
+
+    let pair = columns_of(headings);
+    series.iter().find_map(|(stem, columns)| {
+        if pair.is_some_and(|[_, followed]| !columns.contains(&followed)) {
+            return None;
+        }
+
+        // The follower's column is the one that shares the most names with the series.
+        let named: HashSet<_> = columns.iter().flat_map(|it| names(body, *it)).collect();
+        let shared = |column: usize| {
+            let own: HashSet<_> = names(body, column).collect();
+            own.intersection(&named).count()
+        };
+        let may_follow = |column: &usize| {
+            let word = word(&headings[*column]);
+            let is_only_candidate = columns[0] == 1 && columns.len() > 2;
+            word == "id" || word.is_empty() && is_only_candidate || !is_metadata(&word)
+        };
+        let before = (0..columns[0].min(FOLLOWER_COLUMNS_MAX)).filter(may_follow);
+        let follower = before.rev().max_by_key(|column| shared(*column))?;
+
+        let has_words = !is_all(body, follower, is_number);
+        let is_list = if is_nomination(stem) {
+            has_words || shared(follower) > 0
+        } else {
+            (has_words || columns.len() > 2)
+                && shared(follower) > 0
+                && unique_names(body, follower).is_some()
+        };
+        is_list.then(|| [&[follower], &columns[..]].concat())
+    })
+}
+
+/// A column that names each account once, and at least two that repeat its names. Numbers are no evidence, since
+/// any small count is also somebody's id.
+fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usize>> {
+    (0..headings.len().min(FOLLOWER_COLUMNS_MAX)).find_map(|follower| {
+        let known = unique_names(body, follower)?;
+        if known.iter().all(|name| is_number(name) || is_time(name)) {
+            return None;
+        }
+
+        let repeats_names = |column: &usize| {
+            let count = names(body, *column).filter(|it| known.contains(it)).count();
+            count > 0 && count * 4 >= names(body, *column).count()
+        };
+        let followed = (follower + 1..headings.len()).filter(repeats_names);
+        let columns: Vec<usize> = std::iter::once(follower).chain(followed).collect();
+        (columns.len() > 2).then_some(columns)
+    })
+}
+
+/// Whether rows without headings are lists: each account begins one row at most, and the cells behind the second
+/// look like names. Rows of numbers that are all equally long are pairs with weights.
+fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
+    let Some(mut known) = unique_names(rows, 0) else {
+        return false;
+    };
+    let further = rows.iter().flat_map(|row| row.iter().skip(2));
+    let further: Vec<_> = further.filter(|it| !is_nobody(it)).map(plain).collect();
+    let length = |row: &&StringRecord| row.iter().filter(|cell| !is_nobody(cell)).count();
+    let shortest = rows.iter().map(length).min().unwrap_or(0);
+    let longest = rows.iter().map(length).max().unwrap_or(0);
+    let is_ragged = shortest < longest;
+
+    let look_like_names = if known.iter().all(|name| is_digits(name)) {
+        is_ragged && further.iter().all(|cell| is_digits(cell))
+    } else {
+        further
+            .iter()
+            .any(|cell| !is_number(cell) && !is_time(cell))
+    };
+    if further.is_empty() || !look_like_names {
+        return false;
+    }
+
+    if is_ragged {
+        known.extend(names(rows, 1));
+    }
+    further.iter().any(|cell| known.contains(cell)) || is_ragged && (shortest == 1 || longest > 3)
+}
+
+/// Finds out whether the cells of the followed hold several names. A character that also occurs in the followers'
+/// names, as in "Fox, George", separates nothing.
+pub(super) fn name_separator(
+    layout: &ColumnLayout,
+    body: &[&StringRecord],
+) -> Option<NameSeparator> {
+    let followers: HashSet<_> = names(body, layout.columns[0]).collect();
+    let cells: Vec<_> = names(body, layout.columns[1]).collect();
+    let is_free = |mark: char| !followers.iter().any(|name| name.contains(mark));
+    let with = |mark: char| cells.iter().filter(move |cell| cell.contains(mark));
+    let is_known = |name: &str| followers.contains(name);
+
+    let is_bracketed = |cell: &Cow<'_, str>| cell.starts_with('[') && cell.ends_with(']');
+    let has_brackets = is_free('[') && cells.iter().any(is_bracketed);
+    let names_follower = |cell: &Cow<'_, str>| entries(cell).iter().any(|name| is_known(name));
+    let has_marks = [';', '|', '\n'].into_iter().any(|mark| {
+        is_free(mark) && (with(mark).count() * 4 > cells.len() || with(mark).any(names_follower))
+    });
+    let has_commas = is_free(',') && with(',').any(names_follower);
+    if has_brackets || has_marks || has_commas {
+        return Some(NameSeparator::Punctuation);
+    }
+
+    let words: Vec<&str> = with(' ').flat_map(|cell| cell.split_whitespace()).collect();
+    let known = words.iter().filter(|word| is_known(word)).count();
+    (is_free(' ') && known * 2 > words.len()).then_some(NameSeparator::Space)
+}

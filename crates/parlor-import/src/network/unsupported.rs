@@ -1,0 +1,148 @@
+//! Recognises the formats of networks that are not read, so that they are not mistaken for tables.
+
+use super::cells::is_digits;
+use super::rows::SAMPLE_ROWS;
+use super::starts_with_word;
+
+/// Whether a file's first lines, trimmed and none of them empty, are in a certain format.
+type FormatTest = fn(&[&str]) -> bool;
+
+/// Each format with a program that can convert it.
+const FORMATS: [(FormatTest, &str, &str); 11] = [
+    (is_json, "JSON, such as node-link data", "networkx"),
+    (is_ucinet, "UCINET's DL format", "igraph or Gephi"),
+    (is_lgl, "the LGL format", "igraph"),
+    (is_graph6, "graph6, sparse6 or digraph6", "networkx or Sage"),
+    (is_multiline, "a multiline adjacency list", "networkx"),
+    (is_dot, "Graphviz's DOT format", "networkx or Gephi"),
+    (is_dimacs, "the DIMACS format", "igraph"),
+    (
+        |lines| body(lines).take(1).any(|line| line == "LEDA.GRAPH"),
+        "LEDA's format",
+        "networkx",
+    ),
+    (
+        |lines| starts_with_word(lines[0], "nodedef>"),
+        "the GDF format",
+        "Gephi",
+    ),
+    (
+        |lines| starts_with_word(lines[0], "*node data"),
+        "Netdraw's VNA format",
+        "Gephi",
+    ),
+    (
+        |lines| lines[0].starts_with("(tlp"),
+        "Tulip's TLP format",
+        "Gephi",
+    ),
+];
+
+/// Fails with the name of the format and a remedy if the text is in one that is not read.
+pub(super) fn refuse(text: &str) -> Result<(), String> {
+    let lines = text.split(['\n', '\r']).map(str::trim);
+    let lines = lines.filter(|line| !line.is_empty());
+    let lines: Vec<&str> = lines.take(SAMPLE_ROWS).collect();
+    if body(&lines).next().is_none() {
+        return Ok(());
+    }
+
+    if let Some((_, format, program)) = FORMATS.iter().find(|(is, ..)| is(&lines)) {
+        return Err(format!(
+            "this is {format}, which is not read: open it with {program}, and save it as GraphML or CSV. \
+             If it is a table after all, write layout = \"pairs\" or \"lists\""
+        ));
+    }
+    if body(&lines).all(begins_with_label) {
+        return Err("this is an adjacency list with colons, which is not read: separate the first name like the others".to_owned());
+    }
+    Ok(())
+}
+
+/// The lines that are not comments.
+fn body<'a>(lines: &[&'a str]) -> impl Iterator<Item = &'a str> {
+    let lines = lines.iter().copied();
+    lines.filter(|line| !line.starts_with(['#', '%']))
+}
+
+/// Whether a line has no separator of any kind.
+fn is_one_cell(line: &str) -> bool {
+    !line.contains([' ', '\t', ',', ';', '|'])
+}
+
+fn is_json(lines: &[&str]) -> bool {
+    let rest = lines[0].strip_prefix('[').map(str::trim_start);
+    lines[0].starts_with('{')
+        || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(['{', '[']))
+}
+
+/// `dl n=5 format=edgelist1`, on one line or several.
+fn is_ucinet(lines: &[&str]) -> bool {
+    let first = lines[0].split([' ', '\t', ',']).next().unwrap_or_default();
+    first.eq_ignore_ascii_case("dl") && lines.iter().take(2).any(|line| line.contains('='))
+}
+
+/// `# ann`, and below it one neighbour in each line, with or without a weight.
+fn is_lgl(lines: &[&str]) -> bool {
+    let is_head = |line: &&str| line.strip_prefix("# ").is_some_and(is_one_cell);
+    let is_weighted = |line: &str| {
+        line.split_once(' ')
+            .is_some_and(|(name, weight)| is_one_cell(name) && weight.parse::<f64>().is_ok())
+    };
+    let mut below_first_neighbour = lines.iter().skip_while(|line| is_head(line));
+    let heads = below_first_neighbour.by_ref().filter(|line| is_head(line));
+    // An edge list may have a few one-word comments, too, but they are not numbers.
+    let is_numbered = lines[0].strip_prefix("# ").is_some_and(is_digits);
+    let has_words = body(lines).any(|line| !line.starts_with(|c: char| c.is_ascii_digit()));
+
+    is_head(&lines[0])
+        && (body(lines).all(is_one_cell)
+            || heads.count() > 0 && (is_numbered || has_words) && body(lines).all(is_weighted))
+}
+
+fn is_graph6(lines: &[&str]) -> bool {
+    let is_encoded = |line: &str| {
+        let mut bytes = line.trim_start_matches([':', '&']).bytes();
+        bytes.all(|byte| (b'?'..=b'~').contains(&byte))
+    };
+    // A single pair of names may be separated by a bar.
+    let is_pair = |line: &str| line.split('|').count() == 2 && line.len() < 40;
+    let headers = [">>graph6<<", ">>sparse6<<", ">>digraph6<<"];
+    headers.iter().any(|header| lines[0].starts_with(header))
+        || matches!(lines, [line] if is_encoded(line) && !is_pair(line))
+}
+
+/// `ann 2`, and below it one neighbour in each line, with a dictionary.
+fn is_multiline(lines: &[&str]) -> bool {
+    let is_head = |line: &str| {
+        let (_, count) = line.rsplit_once([' ', '\t', ',']).unwrap_or_default();
+        is_digits(count)
+    };
+    let is_neighbour = |line: &str| {
+        let (name, _) = line.split_once('{').unwrap_or_default();
+        line.ends_with('}') && is_one_cell(name.trim_end_matches([' ', '\t', ',']))
+    };
+    body(lines).take(1).all(is_head) && body(lines).any(is_neighbour)
+}
+
+fn is_dot(lines: &[&str]) -> bool {
+    let mut lines = body(lines).filter(|line| !line.starts_with("//") && !line.starts_with("/*"));
+    let first = lines.next().unwrap_or_default();
+    let keyword = first.split([' ', '{']).next().unwrap_or_default();
+    matches!(keyword, "strict" | "graph" | "digraph")
+        && (first.contains('{') || lines.next().is_some_and(|line| line.starts_with('{')))
+}
+
+/// `p edge 5 7`, below comments that begin with `c`.
+fn is_dimacs(lines: &[&str]) -> bool {
+    let mut lines = body(lines).filter(|line| *line != "c" && !line.starts_with("c "));
+    let words: Vec<&str> = lines.next().unwrap_or_default().split(' ').collect();
+    matches!(words[..], ["p", kind, nodes, _] if !is_digits(kind) && is_digits(nodes))
+}
+
+/// `ann: bo, cy`
+fn begins_with_label(line: &str) -> bool {
+    line.split_once(':').is_some_and(|(name, rest)| {
+        is_one_cell(name) && (rest.is_empty() || rest.starts_with([' ', '\t']))
+    })
+}
