@@ -134,7 +134,10 @@ impl ColumnLayout {
 
     /// Returns the layout for `columns` below the headings in row `number`.
     pub(super) fn under(number: usize, headings: &StringRecord, columns: &[usize]) -> Self {
-        let title = |column: usize| headings.get(column).unwrap_or_default().to_owned();
+        let title = |column: usize| match headings.get(column).unwrap_or_default() {
+            "" => format!("column {}", column + 1),
+            heading => heading.to_owned(),
+        };
         Self {
             first: number + 1,
             headings: Some(headings.clone()),
@@ -175,7 +178,7 @@ impl ColumnLayout {
         };
         let title = |column: usize| match &self.headings {
             Some(headings) if !headings[column].is_empty() => format!("'{}'", &headings[column]),
-            _ => (column + 1).to_string(),
+            _ => format!("column {}", column + 1),
         };
         let unused: StringRecord = (0..self.width).filter(is_unused).map(title).collect();
         let help = match self.weight {

@@ -24,7 +24,6 @@ const HEADINGS: &[(&str, &str)] = &[
     ("id", "following"),
     ("user", "friend"),
     ("id", "friend"),
-    ("name", "friend"),
     ("name", "friends"),
     ("user", "friends"),
     ("id", "friends"),

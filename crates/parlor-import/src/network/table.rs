@@ -311,7 +311,10 @@ impl TieReader<'_> {
     ) -> Result<Option<u32>, String> {
         let name = unquoted(cell)?;
         let tally = &mut self.graph.tally;
-        let example = || format!("is '{name}' in {}", place());
+        let example = || match name {
+            "" => format!("is an empty cell in {}", place()),
+            _ => format!("is '{name}' in {}", place()),
+        };
         if is_nobody(name) {
             if !(self.has_profile)(name) {
                 tally.missing_names.add(example);

@@ -27,7 +27,11 @@ fn a_missing_name_makes_no_tie_but_leaves_the_other_account() {
         let list = parse(&format!("ego,alter\nann,Nan\ncy,{missing}\n"));
         assert_eq!(list.names, ["ann", "Nan", "cy"], "{missing}");
         assert_eq!(in_short(&list), "ann>Nan");
-        assert!(list.notes[0].contains(&format!("(1, the first is '{missing}' in line 3)")));
+        let note = &list.notes[0];
+        assert!(
+            note.contains("in place of a name (1,") && note.contains("in line 3"),
+            "{note}"
+        );
     }
     assert_eq!(parse("ego,alter\nann,bo\ncy\n").names, ["ann", "bo", "cy"]);
 }
