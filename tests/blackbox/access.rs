@@ -78,12 +78,13 @@ impl Rule {
             Self::SignedIn => (has_signed_in, Told::SignIn),
             Self::Owner => (caller == Caller::Ann, Told::Nothing),
             Self::Administrator => (is_admin, Told::Forbidden),
+            Self::Game => (is_admin, Told::Forbidden),
             Self::BackendKey if caller == Caller::Key => (false, Told::Forbidden),
             Self::BotKey | Self::BackendKey => (false, Told::SignIn),
         };
         // An operation that is for everybody in an open world is simply refused; signing in is no way round that.
         let asks_for_name = match self {
-            Self::Look | Self::Costs | Self::Operate => !is_open,
+            Self::Look | Self::Costs | Self::Operate | Self::Game => !is_open,
             Self::Owner | Self::Administrator => true,
             _ => false,
         };
@@ -251,7 +252,9 @@ impl<'a> Operation<'a> {
             .replace("{seat}", "1")
             .replace("{kind}", "delay")
             .replace("{username}", "ann")
+            .replace("saves/{name}", "saves/first")
             .replace("{entry}", &nobody)
+            .replace("{player}", &nobody)
             .replace("{creatureId}", &nobody);
         for hole in ["{slug}", "{character}", "{name}"] {
             target = target.replace(hole, HIDDEN[0].1);
@@ -361,9 +364,10 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
             operations.push(Operation::of(&document, method, path, world, &anns));
         }
     }
-    // Deletions come last, and a part is deleted before its whole.
+    // Deletions come last, and a part is deleted before its whole. Loading a save deletes talks too.
     operations.sort_by_key(|one| {
         (
+            one.path.starts_with("/me/playthroughs/"),
             one.method == Method::DELETE,
             one.path.contains("/characters/"),
             !one.path.contains("{line}"),

@@ -14,7 +14,9 @@ use std::path::PathBuf;
 use uuid::Uuid;
 
 /// Tables with personal data, and the field of the export that holds it.
-const EXPORTED: [(&str, &str); 20] = [
+const EXPORTED: [(&str, &str); 22] = [
+    ("playthroughs", "playthroughs"),
+    ("saves", "saves"),
     ("guests", "account"),
     ("rooms", "rooms"),
     ("room_members", "rooms"),
@@ -359,6 +361,7 @@ async fn nothing_is_left(town: Town) {
         .expect(200);
     let talk = zorb.say("tony-stark", "secret").await;
     ben.say("tony-stark", "secret").await;
+    give_fact_and_save(&town, &zorb).await;
     let title = json!({ "title": "zorbltitle" });
     let path = format!("/me/sessions/{talk}");
     let renamed = zorb.ask(Method::PATCH, &path, Some(title)).await;
@@ -478,4 +481,27 @@ async fn deleting_an_account_removes_all_its_data_from_sqlite() {
 async fn deleting_an_account_removes_all_its_data_from_postgresql() {
     let database = Database::fresh().await;
     nothing_is_left(Town::without_people(database.url.clone())).await;
+}
+
+/// Has a game give the person a fact, and saves their playthrough.
+async fn give_fact_and_save(town: &Town, person: &Person<'_>) {
+    let key = ended(town.parlor(&["key", "create", "--people"]))
+        .await
+        .well();
+    let account = person.ask(Method::GET, "/me", None).await.expect(200);
+    let facts = format!(
+        "/api/worlds/companions/players/{}/facts",
+        account["id"].as_str().unwrap()
+    );
+    let give = person
+        .api
+        .request(Method::POST, &facts)
+        .bearer_auth(key.trim());
+    Api::send(give.json(&json!({ "text": "zorblgift" })))
+        .await
+        .expect(201);
+
+    let data = Some(json!({ "data": "zorbldata" }));
+    let save = "/me/playthroughs/companions/saves/zorblsave";
+    person.ask(Method::PUT, save, data).await.expect(200);
 }

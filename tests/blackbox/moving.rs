@@ -151,12 +151,14 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
     );
 }
 
-/// Fills the tables of memory, which the stored example is too old to have.
+/// Fills the tables of memory and of playthroughs, which the stored example is too old to have.
 fn add_memories(file: &Path) {
     let database = rusqlite::Connection::open(file).unwrap();
     for rows in [
         "notebook_marks SELECT owner, world, character, id, id, 1234567, 'I keep bees.', 1, 0 FROM sessions",
         "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
+        "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
+        "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
         "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",

@@ -47,7 +47,7 @@ impl ModelChat {
     pub(crate) async fn start(
         setting: Setting,
         settings: &str,
-        change: fn(String) -> String,
+        change: impl FnOnce(String) -> String,
     ) -> Self {
         Self::start_with(setting, (Provider::OpenAi, "gpt-test"), settings, change).await
     }
@@ -60,7 +60,7 @@ impl ModelChat {
         setting: Setting,
         (of, model): (Provider, &str),
         settings: &str,
-        change: fn(String) -> String,
+        change: impl FnOnce(String) -> String,
     ) -> Self {
         let scratch = Scratch::for_people(setting).await;
         let provider = FakeProvider::start().await;

@@ -18,20 +18,25 @@
 //! Only administrators may enter a world with `access = "session"` as a whole. People's own data in such a world has
 //! separate routes, which take a [`Person`].
 
-use crate::auth::{Auth, Person, invalid_token, sign_in_required};
+use crate::auth::{Auth, Person, bearer, invalid_key, invalid_token, sign_in_required};
 use crate::operator::{self, Ops};
 use crate::problem::{Problem, unknown_character};
+use axum::http::HeaderMap;
 use axum::http::request::Parts;
 use parlor_model::account::AccountRole;
+use parlor_model::plot::FactPoster;
 use parlor_model::room::Room;
 use parlor_model::world::Access;
 use parlor_model::{Character, World};
 use parlor_ports::catalogue::CatalogueListing;
-use parlor_ports::keys::KeyRecord;
+use parlor_ports::keys::{KEY_SIGN, KeyRecord};
 use parlor_ports::store::Store;
 use parlor_talks::{CastView, TalkError};
 use std::sync::Arc;
 use uuid::Uuid;
+
+const NEEDS_BACKEND: &str = "this needs the key of a game's backend: 'parlor key create --people' makes one, to be sent \
+                             as 'Authorization: Bearer pk-..'";
 
 /// The caller of a request, as far as it matters for what they may see and do.
 #[derive(Debug, Clone)]
@@ -111,6 +116,30 @@ impl Viewer {
             Ok(person) => person.into(),
             Err(problem) => Self::plain(Identity::Nobody(Some(problem))),
         }
+    }
+
+    /// Identifies the caller as a game's backend if the request has the key of one. Only the routes for games call this,
+    /// so such a key opens nothing else in a world. A key that is wrong is an error, so that a game never posts as a
+    /// visitor without noticing.
+    pub(crate) async fn or_backend(
+        self,
+        headers: &HeaderMap,
+        auth: &Auth,
+        world: &World,
+    ) -> Result<Self, Problem> {
+        let Some(secret) = bearer(headers).filter(|secret| secret.starts_with(KEY_SIGN)) else {
+            return Ok(self);
+        };
+        let key = auth.key(secret).await?;
+        if key.signs_in && key.is_for(&world.name) {
+            return Ok(Self {
+                who: Identity::Key(key),
+                ..self
+            });
+        }
+        self.may_enter(world)
+            .then_some(self)
+            .ok_or_else(|| invalid_key(NEEDS_BACKEND))
     }
 
     fn plain(who: Identity) -> Self {
@@ -233,9 +262,27 @@ impl Viewer {
             }
     }
 
+    /// Their rank when they post or withdraw a fact, given that they may enter its world.
+    pub(crate) fn as_poster(&self) -> FactPoster {
+        match &self.who {
+            Identity::Person { is_admin: true, .. } => FactPoster::Game,
+            Identity::Key(key) if key.signs_in => FactPoster::Game,
+            _ if self.operates.is_ok() => FactPoster::Operator,
+            _ => FactPoster::Visitor,
+        }
+    }
+
+    /// Checks that they may change any player's playthrough, given that they may enter its world. An operator who has not
+    /// signed in may not, since on their own machine that is the player too.
+    pub(crate) fn direct_game(&self) -> Result<(), Problem> {
+        (self.as_poster() == FactPoster::Game)
+            .then_some(())
+            .ok_or_else(|| Problem::forbidden("not_a_backend", NEEDS_BACKEND))
+    }
+
     /// True if they may make something happen in a talk, given that they may enter its world.
     pub(crate) fn may_narrate_in(&self, talk: &Room) -> bool {
-        self.account() == Some(talk.owner) || self.is_admin() || self.operate().is_ok()
+        self.account() == Some(talk.owner) || self.as_poster() > FactPoster::Visitor
     }
 
     /// True if they may see what language models cost in every world, and why they failed. These figures identify

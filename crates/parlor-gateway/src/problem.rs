@@ -9,6 +9,7 @@ use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_ports::PortError;
 use parlor_ports::chat::ChatError;
 use parlor_ports::director::DirectorError;
+use parlor_ports::playthroughs::PlaythroughRefusal;
 use parlor_ports::rooms::RoomError;
 use parlor_talks::TalkError;
 use serde::Serialize;
@@ -261,6 +262,17 @@ impl From<TalkError> for Problem {
             }
             TalkError::UnknownWitness(_) => refused("unknown_witness", "known_by"),
             TalkError::NoWitness(_) => refused("no_witness", "known_by"),
+            TalkError::UnknownFact => refused("unknown_fact", "id"),
+            TalkError::NotTheirFact => Self::forbidden("not_your_fact", detail),
+            TalkError::InvalidSaveName => refused("invalid_name", "name"),
+            TalkError::SaveDataTooLarge => refused("invalid_data", "data"),
+            TalkError::Playthrough(refusal) => match refusal {
+                PlaythroughRefusal::NoAccount => ChatError::NoAccount.into(),
+                PlaythroughRefusal::TooManyFacts => Self::refused("too_many_facts", detail),
+                PlaythroughRefusal::TooManySaves => Self::refused("too_many_saves", detail),
+                PlaythroughRefusal::TooLarge => Self::refused("save_too_large", detail),
+                PlaythroughRefusal::UnknownSave => Self::not_found("unknown_save", detail),
+            },
             TalkError::NoChatsHere => Self::not_found("no_talks_here", detail),
             TalkError::NoRoomsHere => Self::not_found("no_rooms_here", detail),
             TalkError::Room(error) => error.into(),

@@ -50,6 +50,7 @@ mod sampling;
 pub mod session;
 pub mod shown_help;
 pub mod spelling;
+pub mod story_date;
 pub mod talk;
 pub mod talk_options;
 pub mod text;

@@ -4,6 +4,7 @@
 
 use crate::conversation::SpeakerRole;
 use crate::crisis::{CrisisHelp, GENTLE_LINES};
+use crate::id::MessageId;
 use crate::line_key::LineOrigin;
 use crate::room::RoomLine;
 use crate::words;
@@ -36,6 +37,8 @@ pub(crate) struct TalkSoFar {
     protected_for: usize,
     /// True if the latest line from a person is protected in this way.
     is_protected: bool,
+    /// The id that a reaction to the latest narration has. Such a line answers no person.
+    reaction: Option<MessageId>,
 }
 
 impl TalkSoFar {
@@ -44,8 +47,13 @@ impl TalkSoFar {
     pub(crate) fn note(&mut self, line: &RoomLine, is_painful: bool) -> bool {
         let person = person_of(line);
         let is_marked = is_painful || line.crisis_care().is_some();
+        if line.is_narration() {
+            self.reaction = (!is_marked && !line.changes.deleted).then(|| line.reaction_id());
+        }
         if line.role == SpeakerRole::Ai {
-            let is_plain_answer = person.is_none() || self.answered_by(line).is_some();
+            let is_plain_answer = person.is_none()
+                || self.reaction == Some(line.id)
+                || self.answered_by(line).is_some();
             return !is_marked && !self.is_protected && is_plain_answer;
         }
 
@@ -76,7 +84,8 @@ impl TalkSoFar {
 
 /// The person who said it or whom it answers.
 fn person_of(line: &RoomLine) -> Option<Uuid> {
-    line.account.filter(|_| line.passes_on.is_none())
+    line.account
+        .filter(|_| line.passes_on.is_none() && !line.is_narration())
 }
 
 /// The word sequences that show that a line quotes a painful one.

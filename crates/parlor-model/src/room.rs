@@ -348,6 +348,13 @@ impl Room {
         member.map(|member| member.seat)
     }
 
+    /// True if no other person has ever had a part in this room. A person whose account is deleted leaves a gap in the
+    /// seats.
+    pub fn has_had_only(&self, account: Uuid) -> bool {
+        let mut people = self.members.iter().filter_map(|member| member.account);
+        self.members.len() == self.state.seats as usize && people.all(|one| one == account)
+    }
+
     /// This character, whether or not they have a seat.
     pub fn character(&self, character: &RoomCharacter) -> Option<&RoomMember> {
         let mut members = self.members.iter();

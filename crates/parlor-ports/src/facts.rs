@@ -37,6 +37,9 @@ pub trait FactStore: Send + Sync {
         facts_max: u32,
     ) -> PortResult<FactPosting>;
 
+    /// Returns `None` if the fact was never posted, or is withdrawn.
+    async fn posted_fact(&self, world: &Slug, id: FactId) -> PortResult<Option<PostedFact>>;
+
     /// Withdraws a fact, keeping only its id. Returns false if the world never had it.
     async fn withdraw_fact(&self, world: &Slug, id: FactId) -> PortResult<bool>;
 

@@ -51,7 +51,7 @@ pub trait Guests: Send + Sync {
         password: &PasswordHash,
     ) -> PortResult<CreateResult>;
 
-    /// Transfers a guest's sessions, rooms, seats, memories and spending to an account, in one transaction. If the
+    /// Transfers a guest's sessions, rooms, seats, memories, saves and spending to an account, in one transaction. If the
     /// account already has a seat in the room or a memory of the character, it keeps its own. Does nothing if
     /// `guest` is not a guest.
     async fn hand_over_guest(&self, guest: AccountId, to: &Account) -> PortResult<()>;

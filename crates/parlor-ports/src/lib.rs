@@ -50,6 +50,7 @@ pub mod pacing;
 pub mod page;
 pub mod past_lines;
 pub mod person_usage;
+pub mod playthroughs;
 pub mod presence;
 pub mod quota;
 pub mod recall;

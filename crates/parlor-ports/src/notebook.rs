@@ -8,13 +8,14 @@ use parlor_macros::delegable;
 use parlor_model::prompt::MemorySource;
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, LineKey, MessageId, Slug};
+use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
 /// For how many of a talk's answers the store keeps the list of recalled lines.
 pub const RECALLS_KEPT: u32 = 100;
 
 /// A person's change to one notebook entry. It never holds a line's text.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NotebookMark {
     /// The line's key, or a new key for an entry that the person added.
     pub key: LineKey,

@@ -35,6 +35,7 @@ use crate::notebook::Notebooks;
 use crate::pacing::PaceStore;
 use crate::page::{Cursor, Page};
 use crate::past_lines::PastLines;
+use crate::playthroughs::Playthroughs;
 use crate::presence::Presence;
 use crate::recall::Recall;
 use crate::retention::RetentionStore;
@@ -372,6 +373,7 @@ pub trait Store:
     + Notebooks
     + CheckIns
     + FactStore
+    + Playthroughs
     + Invitations
     + Guests
     + Webhooks

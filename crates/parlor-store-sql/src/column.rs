@@ -5,7 +5,7 @@ use chrono::{DateTime, NaiveDate, Utc};
 use parlor_model::account::{AccountRole, Username};
 use parlor_model::care::{CareStretch, LineCare};
 use parlor_model::check_in::CheckIn;
-use parlor_model::plot::PostedFact;
+use parlor_model::plot::{Playthrough, PostedFact};
 use parlor_model::retention::RetentionState;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
 use parlor_model::world::Topic;
@@ -183,6 +183,6 @@ decode_columns! {
     Vec<PastConversation> => |column| Ok(PastConversation::from_bytes(&column.bytes()?));
 
     CareStretch, CheckIn, LineCare, RecoveryRecord, RetentionState, RoleReport, Topic => |column| column.json();
-    PostedFact, RoomLine, RoomState, Vec<(String, String)> => |column| column.json();
+    Playthrough, PostedFact, RoomLine, RoomState, Vec<(String, String)> => |column| column.json();
     LineChanges, ConversationDetails, TalkOptions, Vec<ConversationId>, Vec<RoomMember> => |column| column.json_or_default();
 }

@@ -51,6 +51,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0050_facts"),
     migration!("0051_retention_state"),
     migration!("0052_budget_parts"),
+    migration!("0053_playthroughs"),
 ];
 
 /// In a new database nobody has deleted anything yet.

@@ -5,6 +5,7 @@ use parlor_model::talk_options::InvalidTalkOption;
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortError;
 use parlor_ports::chat::ChatError;
+use parlor_ports::playthroughs::{PlaythroughRefusal, SAVE_DATA_BYTES_MAX, SAVE_NAME_CHARS_MAX};
 use parlor_ports::rooms::RoomError;
 
 pub type TalkResult<T> = Result<T, TalkError>;
@@ -42,6 +43,25 @@ pub enum TalkError {
     /// The sentence says why nobody would witness the fact.
     #[error("{0}")]
     NoWitness(String),
+    #[error(
+        "there is no such fact: give the 'id' of one in the world file or of one that was posted, or give a 'text'"
+    )]
+    UnknownFact,
+    #[error(
+        "the game or the operator has posted this fact: withdraw it with the backend's key, or as an administrator"
+    )]
+    NotTheirFact,
+
+    #[error(
+        "the name of a save must be one line of 1 to {SAVE_NAME_CHARS_MAX} visible characters, without spaces at its ends"
+    )]
+    InvalidSaveName,
+    #[error(
+        "'data' is larger than {SAVE_DATA_BYTES_MAX} bytes: keep your game's state yourself, under the name of the save"
+    )]
+    SaveDataTooLarge,
+    #[error(transparent)]
+    Playthrough(#[from] PlaythroughRefusal),
 
     #[error("this role serves no chats: ask a gateway")]
     NoChatsHere,

@@ -1,7 +1,7 @@
 //! Makes something happen in a world, or in one talk.
 
 use crate::{StoredTalk, TalkError, TalkForm, TalkRef, TalkResult, Talks};
-use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, PostedFact};
+use parlor_model::plot::{CastCircle, FACT_CHARS_MAX, FACTS_MAX, FactPoster, PostedFact};
 use parlor_model::room::RoomLine;
 use parlor_model::text::printable;
 use parlor_model::{FactId, LineEdit, MessageId, World};
@@ -29,8 +29,18 @@ impl Talks {
         Ok(())
     }
 
-    /// Withdraws a posted fact. Returns false if it was never posted.
-    pub async fn withdraw_fact(&self, world: &World, id: FactId) -> TalkResult<bool> {
+    /// Withdraws a posted fact, unless its poster ranks above the caller. Returns false if it was never posted.
+    pub async fn withdraw_fact(
+        &self,
+        world: &World,
+        id: FactId,
+        caller: FactPoster,
+    ) -> TalkResult<bool> {
+        let posted = self.store.posted_fact(&world.name, id).await?;
+        if posted.is_some_and(|fact| fact.poster > caller) {
+            return Err(TalkError::NotTheirFact);
+        }
+
         let is_known = self.store.withdraw_fact(&world.name, id).await?;
         tokio::time::sleep(FACTS_FRESH_FOR).await;
         Ok(is_known)

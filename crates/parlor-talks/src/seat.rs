@@ -2,11 +2,13 @@
 
 use crate::awaited::{AskedLine, AwaitedAnswer};
 use crate::{CastView, TalkForm, TalkRef, TalkResult, Talks};
+use chrono::{DateTime, Utc};
+use parlor_model::plot::CastCircle;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, RoomLine};
 use parlor_model::{MessageId, SessionLine};
 use parlor_ports::PortError;
 use parlor_ports::chat::{Chat, ChatError, Visitor};
-use parlor_ports::rooms::{RoomApi, RoomCommand, SentRoomLine};
+use parlor_ports::rooms::{RoomApi, RoomCommand, RoomError, SentRoomLine};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::TalkSlot;
 use std::sync::Arc;
@@ -77,6 +79,44 @@ impl TalkSeat {
     pub async fn command(&self, command: TalkCommand) -> TalkResult<TalkOutcome> {
         let talk = TalkRef::new(self.slot.talk, self.form());
         self.talks.command(&self.visitor, talk, command).await
+    }
+
+    /// Adds an event to the person's own talk as narration, and returns the request that makes a character react to it.
+    /// Repeating both with the same id has no further effect. `talk` is as it was on subscribing.
+    pub async fn narrate_for_reaction(
+        &self,
+        talk: &Room,
+        event: SentRoomLine,
+        at: DateTime<Utc>,
+    ) -> TalkResult<SeatRequest> {
+        if talk.owner != self.slot.account {
+            return Err(RoomError::NotOwner.into());
+        }
+        if event.whisper || event.to.len() > 1 {
+            let why = "everybody at the table witnesses an event, and one character reacts: name at most one in 'to'";
+            return Err(ChatError::Impossible(why).into());
+        }
+        let world = self.talks.world(talk.world.as_str())?;
+        let allowed = world
+            .plot
+            .allowing(event.actions)
+            .map_err(ChatError::Impossible)?;
+        let mut line = RoomLine::narration(event.id, Talks::fact_text(&event.text)?, at);
+        line.changes.add_plot(allowed);
+
+        self.talks.count_as_line(self.slot.account).await?;
+        match &self.port {
+            SeatPort::Chat(chats, _) => chats.narrate(talk.id, line).await?,
+            SeatPort::Room(rooms) => {
+                rooms
+                    .narrate(talk.id, line, &CastCircle::everybody())
+                    .await?
+            }
+        }
+        Ok(SeatRequest::Command(TalkCommand::GoOn {
+            id: Some(RoomLine::reaction_request(event.id)),
+            to: event.to.into_iter().next(),
+        }))
     }
 
     /// Changes who is at the table.

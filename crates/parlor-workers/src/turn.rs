@@ -2,6 +2,7 @@
 
 use crate::step::WorldRuntime;
 use parlor_engine::rooms::Hearers;
+use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
 use parlor_model::{Character, LineCare, MessageId, Name, World};
 use parlor_ports::dialect::ChatModel;
@@ -35,6 +36,8 @@ pub(crate) struct TalkHistory {
     pub(crate) is_whole: bool,
     /// The care that the answer must show, regardless of what `lines` contain.
     pub(crate) care: Option<LineCare>,
+    /// That of the person who asks.
+    pub(crate) playthrough: Arc<Playthrough>,
 }
 
 impl TurnContext<'_> {

@@ -1,8 +1,8 @@
 //! The rules: an operation of the document that has none here fails the test.
 
 use Rule::{
-    Administrator, BackendKey, BotKey, Close, Costs, Listen, Look, Meet, Operate, Operator, Owner,
-    Public, SignedIn,
+    Administrator, BackendKey, BotKey, Close, Costs, Game, Listen, Look, Meet, Operate, Operator,
+    Owner, Public, SignedIn,
 };
 
 /// The callers for whom an operation succeeds.
@@ -32,6 +32,8 @@ pub(super) enum Rule {
     BotKey,
     /// A program whose key signs people in.
     BackendKey,
+    /// Such a program, and administrators.
+    Game,
 }
 
 pub(super) const RULES: &[(&str, Rule)] = &[
@@ -42,10 +44,16 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("DELETE /api/model", Operator),
     ("DELETE /api/worlds/{world}/characters/{slug}", Operator),
     ("DELETE /api/worlds/{world}/facts/{id}", Look),
+    (
+        "DELETE /api/worlds/{world}/players/{player}/facts/{id}",
+        Game,
+    ),
     ("DELETE /me", SignedIn),
     ("DELETE /me/check-ins/{id}", Owner),
     ("DELETE /me/memories/{id}", Owner),
     ("DELETE /me/memories/{id}/entries/{entry}", Owner),
+    ("DELETE /me/playthroughs/{world}", SignedIn),
+    ("DELETE /me/playthroughs/{world}/saves/{name}", SignedIn),
     ("DELETE /me/rooms/{id}", Owner),
     ("DELETE /me/rooms/{id}/invite", Owner),
     ("DELETE /me/rooms/{id}/members/{seat}", Owner),
@@ -111,6 +119,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/worlds/{world}/moods", Look),
     ("GET /api/worlds/{world}/moves", Look),
     ("GET /api/worlds/{world}/places", Look),
+    ("GET /api/worlds/{world}/players/{player}/facts", Game),
     ("GET /characters", SignedIn),
     ("GET /characters/id/{id}", Owner),
     ("GET /health", Public),
@@ -120,6 +129,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /me/export", SignedIn),
     ("GET /me/memories/{id}", Owner),
     ("GET /me/memories/{id}/entries", Owner),
+    ("GET /me/playthroughs/{world}", SignedIn),
     ("GET /me/rooms", SignedIn),
     ("GET /me/rooms/{id}", Owner),
     ("GET /me/rooms/{id}/events", Owner),
@@ -172,6 +182,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /api/worlds/{world}/look", Public),
     ("POST /api/worlds/{world}/moves", Look),
     ("POST /api/worlds/{world}/pause", Operate),
+    ("POST /api/worlds/{world}/players/{player}/facts", Game),
     ("POST /api/worlds/{world}/resume", Operate),
     ("POST /api/worlds/{world}/runs", Look),
     ("POST /guests", Public),
@@ -180,6 +191,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/cases/{world}/accusation", SignedIn),
     ("POST /me/memories/{id}/entries", Owner),
     ("POST /me/password/check", SignedIn),
+    ("POST /me/playthroughs/{world}/saves/{name}/load", SignedIn),
     ("POST /me/rooms", SignedIn),
     ("POST /me/rooms/join", SignedIn),
     ("POST /me/rooms/{id}/characters", Owner),
@@ -211,7 +223,9 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("PUT /api/model", Operator),
     ("PUT /api/model/limits", Operator),
     ("PUT /api/worlds/{world}/own-life", Operator),
+    ("PUT /api/worlds/{world}/players/{player}/date", Game),
     ("PUT /me/check-ins/{id}", Owner),
     ("PUT /me/memories/{id}", Owner),
     ("PUT /me/password", SignedIn),
+    ("PUT /me/playthroughs/{world}/saves/{name}", SignedIn),
 ];

@@ -9,8 +9,7 @@ use serde_json::json;
 
 /// Whether the character's prompt has the word, in a new chat.
 async fn has(chat: &ModelChat, who: &Detective, character: &str, word: &str) -> bool {
-    who.say(&who.talk(&[character]).await, "Well?").await;
-    chat.last_prompt().contains(word)
+    who.prompt_of(chat, character).await.contains(word)
 }
 
 async fn a_secret_is_told_only_to_those_who_earned_it(chat: &ModelChat) {
@@ -119,7 +118,7 @@ async fn a_game_makes_things_happen(chat: &mut ModelChat) {
         assert_eq!(lines["items"][2]["narration"], true);
         game.say(&talk, "Tony, are you there?").await;
         assert!(chat.last_prompt().contains("chandelier"));
-        assert!(!has(chat, &game, TONY, "chandelier").await);
+        assert!(has(chat, &game, TONY, "chandelier").await);
         let withdrawal = format!("{facts}/{id}?talk={}", id_in(&talk));
         assert_eq!(
             game.send(Method::DELETE, &withdrawal, json!({}))
@@ -129,6 +128,7 @@ async fn a_game_makes_things_happen(chat: &mut ModelChat) {
         );
         game.say(&talk, "Tony, and now?").await;
         assert!(!chat.last_prompt().contains("chandelier"));
+        assert!(!has(chat, &game, TONY, "chandelier").await);
     }
 }
 

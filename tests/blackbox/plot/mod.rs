@@ -1,8 +1,10 @@
 //! Facts, secrets and actions, as a game and its players meet them.
 
 mod actions;
+mod backend;
 mod facts;
 mod mystery;
+mod saves;
 
 use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Answer, Api, Setting, Signed};
@@ -41,7 +43,12 @@ description = "Bow."
 /// A model says what follows `Say:` in the last line. It confirms that it has told a fact, unless its reply
 /// begins with "Never" or "Answer".
 async fn start(setting: Setting) -> ModelChat {
-    let chat = ModelChat::start(setting, "", |world| world + PLOT).await;
+    start_with(setting, |world| world).await
+}
+
+/// Like [`start`], in a world whose file is changed first.
+async fn start_with(setting: Setting, change: fn(String) -> String) -> ModelChat {
+    let chat = ModelChat::start(setting, "", |world| change(world) + PLOT).await;
     let count = std::sync::atomic::AtomicUsize::new(0);
     chat.provider
         .reply_with(move |asked| match asked.user.split_once("Say: ") {
@@ -59,6 +66,45 @@ fn verdict(question: &RecordedRequest) -> String {
     let is_denial =
         question.user.contains("Reply: \"Never") || question.user.contains("Reply: \"Answer");
     if is_denial { "No." } else { "Yes." }.to_owned()
+}
+
+/// A game's backend, with its key.
+struct Backend {
+    api: Api,
+    key: String,
+    world: String,
+}
+
+impl Backend {
+    async fn of(chat: &ModelChat) -> Self {
+        let key = chat.scratch.parlor(&["key", "create", "--people"]).await;
+        Self {
+            api: Api::new(&chat.api.base),
+            key: key.well().trim().to_owned(),
+            world: chat.scratch.world.name.clone(),
+        }
+    }
+
+    /// Sends a request to a path below the world's.
+    async fn send(&self, method: Method, path: &str, body: Value) -> Answer {
+        let request = self
+            .api
+            .request(method, &format!("/api/worlds/{}/{path}", self.world));
+        Api::send(request.bearer_auth(&self.key).json(&body)).await
+    }
+
+    async fn player(&self, user: &str) -> Detective {
+        let request = self
+            .api
+            .request(Method::POST, "/api/tokens")
+            .bearer_auth(&self.key);
+        let tokens = Api::send(request.json(&json!({"user": user, "name": user}))).await;
+        Detective {
+            api: Api::new(&self.api.base),
+            token: text(&tokens.expect(200)["access_token"]),
+            world: self.world.clone(),
+        }
+    }
 }
 
 struct Detective {
@@ -117,6 +163,30 @@ impl Detective {
             .await
             .expect(200)["answer"]
             .take()
+    }
+
+    /// The prompt of a character's first answer in a new chat.
+    async fn prompt_of(&self, chat: &ModelChat, character: &str) -> String {
+        self.say(&self.talk(&[character]).await, "Well?").await;
+        chat.last_prompt()
+    }
+
+    /// The path of a new room with both characters, in which another person has a seat too.
+    async fn room_with(&self, other: &Self) -> String {
+        let room = self.talk(&[TONY, INES]).await;
+        let invitation =
+            self.post(&format!("{room}/invite"), json!({})).await.json["invite"].take();
+        other
+            .post("/me/rooms/join", json!({"invite": invitation}))
+            .await
+            .expect(200);
+        room
+    }
+
+    /// Keeps the person at the table of a room for as long as the response is open.
+    async fn sit_in(&self, room: &str) -> reqwest::Response {
+        let events = self.api.request(Method::GET, &format!("{room}/events"));
+        events.bearer_auth(&self.token).send().await.unwrap()
     }
 
     async fn case(&self) -> Value {

@@ -32,16 +32,19 @@ pub(super) fn open_actions(
         .collect()
 }
 
-/// The first rule with the longest phrase that the line requests, or mentions where that is enough.
+/// The first rule with the longest phrase that the line requests, or mentions where that is enough. An event has rules
+/// of its own, for which a mention is always enough.
 pub(super) fn rule_for<'a>(
     actions: &'a [Arc<WorldAction>],
     line: &str,
+    is_event: bool,
 ) -> Option<(&'a WorldAction, &'a ActionRule)> {
     let rules = actions
         .iter()
         .flat_map(|action| action.rules.iter().map(move |rule| (&**action, rule)));
+    let rules = rules.filter(|(_, rule)| rule.on_event == is_event);
     let matching = rules.filter_map(|(action, rule)| {
-        let is_meant = |phrase: &&TermRun| match rule.on_mention {
+        let is_meant = |phrase: &&TermRun| match rule.on_mention || is_event {
             true => is_mentioned(phrase, line),
             false => is_requested(phrase, line),
         };

@@ -43,6 +43,21 @@ enum AskingWay {
     Confronting,
 }
 
+/// The fact that a person repeats in a line, among those that they know.
+pub fn retold_in<'a>(
+    text: &str,
+    known: impl Iterator<Item = &'a Arc<Fact>>,
+) -> Option<&'a Arc<Fact>> {
+    let terms = TermSet::of(text);
+    let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
+    let share_min = if is_only_asking { 1.0 } else { RETOLD_SHARE };
+
+    let shares = known.map(|fact| (fact.terms.share_in(&terms), fact));
+    let told = shares.filter(|(share, _)| *share >= share_min);
+    let (_, fact) = told.max_by(|one, other| one.0.total_cmp(&other.0))?;
+    Some(fact)
+}
+
 /// A person's line, analyzed for what it tells and what it asks.
 pub(super) struct Inquiry {
     pub(super) terms: TermSet,
@@ -60,23 +75,13 @@ impl Inquiry {
         let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
         let asks = asks_something(text) || has(&QUESTION_WORDS);
 
-        let shares = mind
-            .known_to_asker()
-            .map(|fact| (fact.terms.share_in(&all_terms), fact));
-        let retold = shares
-            .filter(|(share, _)| *share >= RETOLD_SHARE)
-            .max_by(|one, other| one.0.total_cmp(&other.0));
-
-        let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
         Self {
             shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
                 1
             } else {
                 2
             },
-            retold: retold
-                .filter(|(share, _)| !is_only_asking || *share >= 1.0)
-                .map(|(_, fact)| fact.clone()),
+            retold: retold_in(text, mind.known_to_asker()).cloned(),
             terms: all_terms
                 .without(&TermSet::of(&mind.me.name))
                 .without(&ASKING_WORDS),
@@ -104,9 +109,9 @@ impl Inquiry {
             .iter()
             .filter_map(|known| Some((self.way_by_words(known, mind)?, known.clone())));
 
-        let tellable = by_author
-            .chain(by_words)
-            .filter(|(_, known)| known.kind != PromptFactKind::Kept);
+        let tellable = by_author.chain(by_words).filter(|(_, known)| {
+            !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
+        });
         let best = tellable.min_by_key(|(way, known)| {
             let is_news = !mind.is_known_to_all(known.fact.id);
             Reverse((

@@ -1,16 +1,17 @@
 //! What one person has found out in a world, and who else has heard it meanwhile.
 
 use chrono::{DateTime, Utc};
-use parlor_model::plot::CaseLine;
+use parlor_model::plot::{CaseLine, Playthrough};
 use parlor_model::{ConversationId, FactId, Slug};
 use std::collections::{HashMap, HashSet};
 
-/// An occasion on which the person heard or told a fact.
+/// An occasion on which the person heard or told a fact, or was given it by the game.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FactHearing {
-    pub talk: ConversationId,
+    /// `None` if the game gave it.
+    pub talk: Option<ConversationId>,
     pub at: DateTime<Utc>,
-    /// The character who told it, or `None` if a person did.
+    /// The character who told it, or `None` if a person or the game did.
     pub by: Option<Slug>,
     /// The other characters who heard it.
     pub before: Vec<Slug>,
@@ -53,7 +54,7 @@ impl PlayerCase {
                     .entry(telling.fact)
                     .or_default()
                     .push(FactHearing {
-                        talk: *talk,
+                        talk: Some(*talk),
                         at: line.at,
                         by: telling.by.clone(),
                         before: heard.map(|(_, slug)| slug.clone()).collect(),
@@ -61,6 +62,32 @@ impl PlayerCase {
                     });
             }
         }
+        case
+    }
+
+    /// Like [`Self::of`], but with the facts that the game has given, and without the lines that the player has abandoned.
+    pub fn in_playthrough(mut lines: Vec<CaseLine>, playthrough: &Playthrough) -> Self {
+        lines.retain(|found| !playthrough.has_abandoned(found.line.at));
+        let mut case = Self::of(lines);
+
+        for fact in &playthrough.facts {
+            let Some(at) = fact.given_at else { continue };
+            if !case.knows(fact.id) {
+                case.learned.push(fact.id);
+            }
+            let hearings = case.hearings.entry(fact.id).or_default();
+            let position = hearings.partition_point(|earlier| earlier.at <= at);
+            let given = FactHearing {
+                talk: None,
+                at,
+                by: None,
+                before: Vec::new(),
+                gossip_to: None,
+            };
+            hearings.insert(position, given);
+        }
+
+        case.learned.sort_by_key(|fact| case.hearings[fact][0].at);
         case
     }
 

@@ -6,6 +6,7 @@
 //! | a secret without a condition | no | yes, with the rule to keep it |
 //! | a secret with one | no | if each of them meets it, or has heard the secret |
 //! | heard in a talk | no | if each of them was there |
+//! | an event of one playthrough | no | if its player is the only one |
 
 use super::PlayerCase;
 use parlor_model::past_talks::RecallCue;
@@ -17,6 +18,8 @@ use std::sync::Arc;
 
 /// Maximum number of facts in a prompt. Facts that are relevant to the latest line are preferred, then the newest.
 const IN_MIND_MAX: usize = 60;
+/// However many secrets a character has, this many places are left for events and other facts.
+const OTHERS_MIN: usize = 20;
 const RECALLED_MAX: usize = 20;
 
 /// A person who will hear the line.
@@ -25,6 +28,8 @@ pub struct PlotListener {
     pub case: PlayerCase,
     /// The character's bond with the person. `None` if the client supplies the history, which could be made up.
     pub trust: Option<f64>,
+    /// The facts that exist only in this person's playthrough.
+    pub facts: FactBook,
 }
 
 impl PlotListener {
@@ -91,7 +96,7 @@ impl<'a> FactMind<'a> {
         };
         let heard = prompt.heard().map(|line| line.text.as_str());
         let said = heard.or(prompt.topic.as_deref()).unwrap_or_default();
-        let known = mind.in_mind(&mind.witnessed(), &RecallCue::new(said, &[]));
+        let known = mind.in_mind(&mind.witnessed(), &RecallCue::new(said, &[]), Vec::new());
         let facts = known.iter().map(|known| known.in_prompt(false)).collect();
         prompt.plot = Some(Box::new(PromptPlot {
             facts,
@@ -139,11 +144,22 @@ impl<'a> FactMind<'a> {
     }
 
     pub(super) fn fact(self, id: FactId) -> Option<&'a Arc<Fact>> {
-        self.world
-            .plot
-            .facts
-            .get(id)
-            .or_else(|| self.posted.get(id))
+        self.books().find_map(|book| book.get(id))
+    }
+
+    /// The facts of the listener's playthrough. They are left out while another person listens, for whom they haven't
+    /// happened.
+    pub(super) fn own_book(self) -> Option<&'a FactBook> {
+        match self.listeners {
+            [only] => Some(&only.facts),
+            _ => None,
+        }
+    }
+
+    /// If two books have a fact with the same id, the earlier one counts.
+    fn books(self) -> impl Iterator<Item = &'a FactBook> {
+        let of_world = [&self.world.plot.facts, self.posted];
+        self.own_book().into_iter().chain(of_world)
     }
 
     /// The facts that the asking person has learned, latest first.
@@ -155,30 +171,71 @@ impl<'a> FactMind<'a> {
         learned.iter().rev().filter_map(move |id| self.fact(*id))
     }
 
-    /// The facts that the character has witnessed, whether or not it may tell them: the posted ones, latest first, and
-    /// then those in the world file.
+    /// The facts that the character has witnessed, whether or not it may tell them: the events, latest first, and then
+    /// the facts of the world file.
     pub(super) fn witnessed(self) -> Vec<&'a Arc<Fact>> {
         let mut facts = self.posted.witnessed_by(self.me);
+        if let Some(own) = self.own_book().filter(|own| !own.is_empty()) {
+            facts.extend(own.witnessed_by(self.me));
+            facts.retain(|fact| fact.at.is_some());
+            facts.sort_by_key(|fact| fact.at);
+        }
         facts.reverse();
         facts.extend(self.world.plot.facts.witnessed_by(self.me));
         facts
     }
 
-    /// Selects the facts for the prompt, most important first.
-    pub(super) fn in_mind(self, witnessed: &[&'a Arc<Fact>], cue: &RecallCue) -> Vec<KnownFact> {
-        let books = [&self.world.plot.facts, self.posted];
-        let mut recalled = FactBook::relevant(&books, cue, &|fact| self.kind_of(fact).is_some());
-        recalled.truncate(RECALLED_MAX);
+    /// Selects the facts for the prompt, most important first. A prompt with little room drops them from the end.
+    ///
+    /// The author's facts that are relevant to the line come first, and then the character's secrets and lies, so that no
+    /// number of events can push those out. `fresh` is what has just happened in the talk.
+    pub(super) fn in_mind(
+        self,
+        witnessed: &[&'a Arc<Fact>],
+        cue: &RecallCue,
+        fresh: Vec<KnownFact>,
+    ) -> Vec<KnownFact> {
+        let books: Vec<_> = self.books().collect();
+        let recalled = FactBook::relevant(&books, cue, &|fact| self.kind_of(fact).is_some());
+        let (recalled_authored, recalled_events) = authored_and_events(&recalled);
+        let (authored, events) = authored_and_events(witnessed);
 
-        let all = recalled
-            .into_iter()
-            .chain(witnessed.iter().copied())
-            .chain(self.known_to_asker());
         let mut seen = HashSet::new();
-        let known = all.filter_map(|fact| self.known(fact));
-        known
-            .filter(|known| seen.insert(known.fact.id))
-            .take(IN_MIND_MAX)
-            .collect()
+        let mut select = |facts: &mut dyn Iterator<Item = &'a Arc<Fact>>, count: usize| {
+            let known = facts.filter_map(|fact| self.known(fact));
+            let new = known.filter(|known| seen.insert(known.fact.id));
+            new.take(count).collect::<Vec<_>>()
+        };
+
+        let guarded = authored.iter().chain(&events).copied();
+        let guarded = guarded.filter(|fact| fact.is_guarded());
+        let mut foremost = recalled_authored
+            .into_iter()
+            .take(RECALLED_MAX)
+            .chain(guarded);
+        let mut selected = select(&mut foremost, IN_MIND_MAX);
+
+        let mut others = recalled_events
+            .into_iter()
+            .take(RECALLED_MAX)
+            .chain(alternating(&events, &authored))
+            .chain(self.known_to_asker());
+        let others = select(&mut others, OTHERS_MIN.max(IN_MIND_MAX - selected.len()));
+        selected.extend(fresh.into_iter().chain(others));
+        selected
     }
+}
+
+/// Separates the facts of the world file from those that have happened since.
+fn authored_and_events<'a>(facts: &[&'a Arc<Fact>]) -> (Vec<&'a Arc<Fact>>, Vec<&'a Arc<Fact>>) {
+    facts.iter().partition(|fact| fact.at.is_none())
+}
+
+/// Takes items from the two lists in turn.
+fn alternating<'a, T: Copy>(one: &'a [T], other: &'a [T]) -> impl Iterator<Item = T> {
+    let positions = 0..one.len().max(other.len());
+    positions
+        .flat_map(|position| [one.get(position), other.get(position)])
+        .flatten()
+        .copied()
 }

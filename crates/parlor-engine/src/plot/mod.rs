@@ -16,6 +16,7 @@ mod outcome;
 mod request;
 mod turn;
 
+pub use self::asking::retold_in;
 pub use self::case::{FactHearing, PlayerCase};
 pub use self::mind::{FactMind, PlotListener};
 pub use self::outcome::{PlotOutlook, TellingScene};

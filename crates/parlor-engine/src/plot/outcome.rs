@@ -27,6 +27,8 @@ pub struct PlotOutlook {
     pub(super) question: TermSet,
     pub(super) retold: Option<Arc<Fact>>,
     pub(super) remarked: Option<Arc<Fact>>,
+    /// True if the prompt has facts that exist only in the listener's playthrough.
+    pub(super) has_own_facts: bool,
 }
 
 /// Where an answer is given, and before whom.
@@ -54,7 +56,7 @@ impl PlotOutlook {
                 PromptFactKind::Admissible | PromptFactKind::Hearsay
             )
         };
-        if self.known.iter().any(is_earned) {
+        if self.has_own_facts || self.known.iter().any(is_earned) {
             Privacy::Whispered
         } else {
             Privacy::Open
@@ -143,7 +145,12 @@ impl PlotOutlook {
 
     fn tellable(&self) -> impl Iterator<Item = &KnownFact> {
         let known = self.known.iter();
-        known.filter(|known| known.kind != PromptFactKind::HappenedHere)
+        known.filter(|known| {
+            !matches!(
+                known.kind,
+                PromptFactKind::HappenedHere | PromptFactKind::OwnDeed
+            )
+        })
     }
 }
 

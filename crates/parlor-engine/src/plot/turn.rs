@@ -9,21 +9,30 @@ use parlor_model::past_talks::RecallCue;
 use parlor_model::plot::{CastCircle, Fact};
 use parlor_model::prompt::{PromptFactKind, PromptPlot};
 use parlor_model::room::RoomLine;
+use parlor_model::text::shorten;
 use parlor_model::{FactId, Prompt};
 use std::sync::Arc;
 
-/// This many of the latest narrated events in a talk take priority over all other facts.
-const FRESH_NARRATION: usize = 6;
+/// This many of the latest events in a talk, and as many of the speaker's actions, take priority over other events.
+const FRESH_MAX: usize = 6;
+/// How much of a line is quoted to say when an action was taken.
+const DEED_WORDS_CHARS_MAX: usize = 60;
+/// What a script says when it reacts to an event with an action alone.
+const NO_WORDS: &str = "…";
 
 #[derive(Debug, Clone, Copy)]
 pub struct PlotTurn<'a> {
     pub mind: FactMind<'a>,
     /// The person's line that is answered; `None` if the character goes on, or answers another character.
     pub said: Option<&'a str>,
-    /// The actions that are allowed in answer to that line; `None` allows all.
+    /// The event that the character reacts to, in place of answering a line.
+    pub event: Option<&'a str>,
+    /// The actions that are allowed in answer to that line or event; `None` allows all.
     pub allowed: Option<&'a [String]>,
     /// The narrator's lines in this talk, oldest first.
     pub narration: &'a [RoomLine],
+    /// The speaker's own lines in this talk with which it has taken actions, oldest first.
+    pub deeds: &'a [&'a RoomLine],
 }
 
 impl PlotTurn<'_> {
@@ -31,6 +40,7 @@ impl PlotTurn<'_> {
     pub fn add_to(self, prompt: &mut Prompt) -> PlotOutlook {
         let mind = self.mind;
         let heard = prompt.heard().map_or("", |line| &line.text);
+        let heard = self.event.unwrap_or(heard);
         let witnessed = mind.witnessed();
         let mut known = self.in_mind(&witnessed, heard);
 
@@ -45,11 +55,15 @@ impl PlotTurn<'_> {
         known.splice(..0, asked.clone());
 
         // Sadness alone does not block an action that the player asks for, but a crisis does.
-        let said = self.said.filter(|_| !prompt.crisis.is_mentioned());
+        let said = self
+            .event
+            .or(self.said)
+            .filter(|_| !prompt.crisis.is_mentioned());
         let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
-        let rule = said.and_then(|said| rule_for(&actions, said));
+        let rule = said.and_then(|said| rule_for(&actions, said, self.event.is_some()));
         let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
-        let words_of_rule = rule.and_then(|(_, rule)| rule.says.as_deref());
+        let words_of_rule =
+            rule.and_then(|(_, rule)| rule.says.as_deref().or(self.event.map(|_| NO_WORDS)));
 
         prompt.plot = Some(Box::new(PromptPlot {
             facts: known
@@ -69,9 +83,15 @@ impl PlotTurn<'_> {
                 ..ToolCall::default()
             }),
             actions,
+            event: self.event.map(str::to_owned),
         }));
 
+        let is_own = |one: &KnownFact| {
+            mind.own_book()
+                .is_some_and(|own| own.get(one.fact.id).is_some())
+        };
         PlotOutlook {
+            has_own_facts: known.iter().any(is_own),
             known,
             asked: asked_id,
             retold: inquiry.as_ref().and_then(|inquiry| inquiry.retold.clone()),
@@ -81,18 +101,23 @@ impl PlotTurn<'_> {
     }
 
     fn in_mind(self, witnessed: &[&Arc<Fact>], heard: &str) -> Vec<KnownFact> {
-        let mut happened = self.narration.iter().rev().map(|line| KnownFact {
-            fact: Arc::new(Fact::new(
-                FactId(line.id.0),
-                line.text.clone(),
-                CastCircle::default(),
-            )),
-            kind: PromptFactKind::HappenedHere,
+        let narration = self.narration.iter().rev();
+        let mut happened = narration
+            .map(|line| fact_of_line(line, line.text.clone(), PromptFactKind::HappenedHere));
+        let mut done = self.deeds.iter().rev().filter_map(|line| {
+            let deeds = line.changes.plot.deeds()?;
+            let text = format!(
+                "{deeds}, when you said: {}",
+                shorten(&line.text, DEED_WORDS_CHARS_MAX)
+            );
+            Some(fact_of_line(line, text, PromptFactKind::OwnDeed))
         });
-        let mut known: Vec<_> = happened.by_ref().take(FRESH_NARRATION).collect();
+
+        let mut fresh: Vec<_> = happened.by_ref().take(FRESH_MAX).collect();
+        fresh.extend(done.by_ref().take(FRESH_MAX));
         let cue = RecallCue::new(heard, std::slice::from_ref(&self.mind.me.name));
-        known.extend(self.mind.in_mind(witnessed, &cue));
-        known.extend(happened);
+        let mut known = self.mind.in_mind(witnessed, &cue, fresh);
+        known.extend(happened.chain(done));
         known
     }
 
@@ -109,5 +134,13 @@ impl PlotTurn<'_> {
                 && hearings().all(|one| one.by.as_ref() != me)
         };
         self.mind.known_to_asker().find(is_fresh).cloned()
+    }
+}
+
+fn fact_of_line(line: &RoomLine, text: String, kind: PromptFactKind) -> KnownFact {
+    let fact = Fact::new(FactId(line.id.0), text, CastCircle::default());
+    KnownFact {
+        fact: Arc::new(fact),
+        kind,
     }
 }

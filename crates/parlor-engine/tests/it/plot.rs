@@ -4,12 +4,12 @@ use chrono::DateTime;
 use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
 };
-use parlor_model::plot::{CaseLine, FactBook};
+use parlor_model::plot::{CaseLine, CastCircle, Fact, FactBook};
 use parlor_model::prompt::PromptPlot;
 use parlor_model::room::RoomLine;
 use parlor_model::world::check::{FileProblems, Vocabulary, load};
 use parlor_model::{
-    ConversationId, Dice, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
+    ConversationId, Dice, FactId, LineChanges, MessageId, MessageKind, Prompt, PromptLine, Purpose,
     Utterance, World,
 };
 use std::sync::Arc;
@@ -67,18 +67,30 @@ fn ask(
     said: &str,
     listeners: &[PlotListener],
 ) -> (PromptPlot, PlotOutlook) {
+    ask_after(&FactBook::default(), world, who, said, listeners)
+}
+
+fn ask_after(
+    posted: &FactBook,
+    world: &World,
+    who: &str,
+    said: &str,
+    listeners: &[PlotListener],
+) -> (PromptPlot, PlotOutlook) {
     let mut prompt = prompt(world, who, said);
     let mind = FactMind {
         world,
-        posted: &FactBook::default(),
+        posted,
         me: world.find(who).unwrap(),
         listeners,
     };
     let outlook = PlotTurn {
         mind,
         said: Some(said),
+        event: None,
         allowed: None,
         narration: &[],
+        deeds: &[],
     }
     .add_to(&mut prompt);
     (*prompt.plot.unwrap(), outlook)
@@ -113,7 +125,35 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
             seat: 2,
             line,
         }]),
-        trust: Some(0.0),
+        ..trusted(0.0)
+    }
+}
+
+#[test]
+fn no_number_of_events_comes_before_a_characters_own_secrets() {
+    let world = world(PLOT).unwrap();
+    let events = (0..500).map(|number| Fact {
+        at: Some(DateTime::UNIX_EPOCH),
+        ..Fact::new(
+            FactId(Uuid::from_u128(number)),
+            format!("Boat {number} came in."),
+            CastCircle::everybody(),
+        )
+    });
+    let mut posted = FactBook::default();
+    posted.extend(&world.crisis_phrases, events.map(Arc::new));
+
+    for line in ["Has anybody paid you?", "Lovely weather for a boat."] {
+        let (plot, _) = ask_after(&posted, &world, "aino", line, &[trusted(0.9)]);
+        let unasked = plot.facts.iter().filter(|fact| !fact.is_asked);
+        let texts: Vec<_> = unasked.map(|fact| fact.text.as_str()).collect();
+        assert!(
+            texts[0].contains("cuckoo") && texts[1].contains("flour"),
+            "{texts:?}"
+        );
+        assert!(
+            texts.contains(&"The wheel broke on Tuesday.") && texts.contains(&"Boat 499 came in.")
+        );
     }
 }
 

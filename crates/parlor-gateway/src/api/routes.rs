@@ -20,7 +20,7 @@ use super::rooms::{self, members};
 use super::talk::handlers as talk;
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
-    facts, feeds, knows, lists, look, messages, profile, search, travel, worlds,
+    facts, feeds, knows, lists, look, messages, playthroughs, profile, search, travel, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -56,6 +56,13 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(facts::withdraw_fact))
         .routes(routes!(facts::case::read_case))
         .routes(routes!(facts::case::accuse))
+        // Playthroughs
+        .routes(routes!(facts::players::player_facts, facts::players::give_fact))
+        .routes(routes!(facts::players::withdraw_player_fact))
+        .routes(routes!(facts::players::set_player_date))
+        .routes(routes!(playthroughs::read_playthrough, playthroughs::start_over))
+        .routes(routes!(playthroughs::save_playthrough, playthroughs::delete_save))
+        .routes(routes!(playthroughs::load_save))
         // Conversations and messages
         .routes(routes!(conversations::start))
         .routes(routes!(conversations::conversation))

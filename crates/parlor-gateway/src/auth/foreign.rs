@@ -68,6 +68,11 @@ impl Auth {
         self.foreign_account(BACKEND, user, name).await
     }
 
+    /// The account of the person whom the backend knows as `user`, if it has ever signed them in.
+    pub(crate) async fn existing_backend_account(&self, user: &str) -> PortResult<Option<Account>> {
+        self.existing_foreign(BACKEND, user).await
+    }
+
     /// Finds or creates the account for this subject of `source`, and gives it `name` if that is valid and the person
     /// has not chosen one.
     async fn foreign_account(

@@ -96,6 +96,7 @@ fn target(operation: &Operation, world: &str, id: &str) -> String {
         .replace("{id}", id)
         .replace("{line}", id)
         .replace("{entry}", id)
+        .replace("{player}", id)
         .replace("{seat}", "1");
     let mut separator = '?';
     for parameter in operation.says["parameters"]
@@ -238,10 +239,13 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /api/model",
             "DELETE /api/worlds/{world}/characters/{slug}",
             "DELETE /api/worlds/{world}/facts/{id}",
+            "DELETE /api/worlds/{world}/players/{player}/facts/{id}",
             "DELETE /me",
             "DELETE /me/check-ins/{id}",
             "DELETE /me/memories/{id}",
             "DELETE /me/memories/{id}/entries/{entry}",
+            "DELETE /me/playthroughs/{world}",
+            "DELETE /me/playthroughs/{world}/saves/{name}",
             "DELETE /me/rooms/{id}",
             "DELETE /me/rooms/{id}/invite",
             "DELETE /me/rooms/{id}/members/{seat}",
@@ -307,6 +311,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/worlds/{world}/moods",
             "GET /api/worlds/{world}/moves",
             "GET /api/worlds/{world}/places",
+            "GET /api/worlds/{world}/players/{player}/facts",
             "GET /characters",
             "GET /characters/id/{id}",
             "GET /health",
@@ -317,6 +322,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me/export",
             "GET /me/memories/{id}",
             "GET /me/memories/{id}/entries",
+            "GET /me/playthroughs/{world}",
             "GET /me/rooms",
             "GET /me/rooms/{id}",
             "GET /me/rooms/{id}/events",
@@ -370,6 +376,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/worlds/{world}/look",
             "POST /api/worlds/{world}/moves",
             "POST /api/worlds/{world}/pause",
+            "POST /api/worlds/{world}/players/{player}/facts",
             "POST /api/worlds/{world}/resume",
             "POST /api/worlds/{world}/runs",
             "POST /guests",
@@ -378,6 +385,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/cases/{world}/accusation",
             "POST /me/memories/{id}/entries",
             "POST /me/password/check",
+            "POST /me/playthroughs/{world}/saves/{name}/load",
             "POST /me/rooms",
             "POST /me/rooms/join",
             "POST /me/rooms/{id}/characters",
@@ -409,9 +417,11 @@ async fn every_route_of_the_api_is_documented() {
             "PUT /api/model",
             "PUT /api/model/limits",
             "PUT /api/worlds/{world}/own-life",
+            "PUT /api/worlds/{world}/players/{player}/date",
             "PUT /me/check-ins/{id}",
             "PUT /me/memories/{id}",
             "PUT /me/password",
+            "PUT /me/playthroughs/{world}/saves/{name}",
         ]
     );
 }
@@ -459,8 +469,8 @@ async fn every_operation_answers_as_documented() {
             // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
-            // No fact has that id, and no world here is a mystery.
-            || ["unknown_fact", "no_mystery"].iter().any(|code| good.text.contains(code))
+            // No fact or save has that name, no world here is a mystery, and Marla is no game's backend.
+            || ["unknown_fact", "unknown_save", "no_mystery", "not_a_backend"].iter().any(|code| good.text.contains(code))
             // Fault injection is not enabled.
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             // This house has no rooms, and its worlds are fixed.

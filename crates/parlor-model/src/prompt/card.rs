@@ -4,6 +4,7 @@ use super::{Prompt, Purpose};
 use crate::card::MacroValues;
 use crate::card::limits::LORE_TOKENS_MAX;
 use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
+use crate::story_date::StoryDate;
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
@@ -14,8 +15,13 @@ impl MacroValues {
             _ => &prompt.to,
         };
         let conversation = prompt.conversation.map(|id| id.0);
+        let at = match prompt.chat.as_ref().map(|chat| chat.calendar.today()) {
+            None | Some(StoryDate::Real) => prompt.at,
+            Some(StoryDate::Day(day)) => prompt.at.map(|now| day.and_time(now.time()).and_utc()),
+            Some(StoryDate::None | StoryDate::Words(_)) => None,
+        };
         Self {
-            at: prompt.at,
+            at,
             ..Self::new(&prompt.speaker, to, conversation, prompt.dice)
         }
     }

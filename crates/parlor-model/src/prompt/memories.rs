@@ -25,6 +25,9 @@ pub struct RecalledLine {
     pub at: DateTime<Utc>,
     /// The line's text, or an excerpt if the line is long.
     pub text: String,
+    pub is_narration: bool,
+    /// The actions that its speaker took with it, in words.
+    pub deeds: Option<String>,
 }
 
 #[derive(Debug, Clone, Default)]

@@ -18,6 +18,7 @@ use crate::id::ConversationId;
 use crate::name::Name;
 use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
+use crate::story_date::StoryCalendar;
 use crate::world::plot::WorldAction;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
@@ -103,6 +104,7 @@ pub struct ChatPrompt {
     /// The author's note of the talk.
     pub authors_note: String,
     pub memories: PromptMemories,
+    pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
     /// True if [`Prompt::crisis`] is based only on words that could also occur in an adventure story.
@@ -250,6 +252,11 @@ impl Prompt {
             .as_ref()
             .and_then(|chat| chat.crisis_phrases.as_ref());
         phrases.is_none_or(|phrases| is_recallable(phrases, &line.text))
+    }
+
+    /// The event that the speaker is to react to.
+    pub fn event(&self) -> Option<&str> {
+        self.plot.as_ref()?.event.as_deref()
     }
 
     /// The line to answer or to comment on: the latest one remembered.

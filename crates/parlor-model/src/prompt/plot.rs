@@ -12,6 +12,8 @@ pub struct PromptPlot {
     /// True if such secrets have been left out.
     pub hides_more: bool,
     pub actions: Vec<Arc<WorldAction>>,
+    /// The event that the speaker is to react to.
+    pub event: Option<String>,
     /// What the speaker has to say first, about gossip that has reached them.
     pub remark: Option<String>,
     /// What a script says in place of its own line, and what it does.
@@ -34,6 +36,8 @@ pub enum PromptFactKind {
     Hearsay,
     /// Narration of this talk.
     HappenedHere,
+    /// An action that the speaker has taken in this talk.
+    OwnDeed,
     /// A secret to keep.
     Kept,
     /// A secret that may be told to everybody who is listening.

@@ -2,7 +2,7 @@
 
 use super::{Privacy, RoomLine, SeatNumber};
 use crate::session::line_plot::{LinePlot, PlotMark};
-use crate::{LineChanges, MessageId, SpeakerRole};
+use crate::{LineChanges, MessageId, SessionLine, SpeakerRole};
 use chrono::{DateTime, Utc};
 
 /// The narrator's seat number, which is never given to a member.
@@ -29,6 +29,16 @@ impl RoomLine {
             care: None,
             drawn_from: Privacy::Open,
         }
+    }
+
+    /// The id under which a character is asked to go on in reaction to the narration with this id.
+    pub fn reaction_request(narration: MessageId) -> MessageId {
+        MessageId::derive(narration.0, "reaction")
+    }
+
+    /// The id of the line with which a character reacts to this narration.
+    pub fn reaction_id(&self) -> MessageId {
+        SessionLine::answer_id(Self::reaction_request(self.id))
     }
 
     pub fn is_narration(&self) -> bool {

@@ -1,9 +1,13 @@
 //! A line's effects on the plot.
 
 use crate::id::SeatNumber;
+use crate::text::shorten;
 use crate::{ActionId, ConversationId, FactId, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+/// How much of an action's arguments a character remembers.
+const ARGUMENT_CHARS_MAX: usize = 200;
 
 /// Empty for most lines. It is stored but never sent to a client unfiltered, because it reveals who else has learned
 /// something.
@@ -19,7 +23,7 @@ pub enum PlotMark {
     Narration,
     /// With this line the talk's owner has closed their case.
     Accusation(Slug),
-    /// On a person's line: the only actions that its answers may take.
+    /// On a person's line, or on an event that a character reacts to: the only actions that its answers may take.
     Allowed(Vec<String>),
     Telling(Telling),
     Action(TakenAction),
@@ -29,7 +33,7 @@ pub enum PlotMark {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Telling {
     pub fact: FactId,
-    /// The character who told it; `None` if a person did, in the line that this one answers.
+    /// The character who told it; `None` if a person did, in this line or in the one that it answers.
     pub by: Option<Slug>,
     /// The characters who were listening. Those whose seat is in the line's audience have heard it.
     pub before: Vec<(SeatNumber, Slug)>,
@@ -50,10 +54,42 @@ pub struct TakenAction {
     pub withdrawn_in: Option<u32>,
 }
 
+impl TakenAction {
+    /// The action's name with its arguments, as a model is reminded of it.
+    pub fn in_words(&self) -> String {
+        let arguments = self.arguments.as_object().into_iter().flatten();
+        let arguments: Vec<_> = arguments
+            .map(|(name, value)| match value.as_str() {
+                Some(text) => format!("{name}: {text}"),
+                None => format!("{name}: {value}"),
+            })
+            .collect();
+        match arguments.is_empty() {
+            true => self.name.clone(),
+            false => format!(
+                "{} ({})",
+                self.name,
+                shorten(&arguments.join(", "), ARGUMENT_CHARS_MAX)
+            ),
+        }
+    }
+}
+
 impl LinePlot {
     /// The plot of a person's line that allows only these actions; `None` allows all.
     pub fn allowing(actions: Option<Vec<String>>) -> Self {
         Self(Vec::from_iter(actions.map(PlotMark::Allowed)))
+    }
+
+    /// The plot of a line in which a person tells a fact to other people. The characters who have heard it are recorded
+    /// with their answers.
+    pub fn told_by_person(fact: FactId) -> Self {
+        Self(vec![PlotMark::Telling(Telling {
+            fact,
+            by: None,
+            before: Vec::new(),
+            gossip_to: None,
+        })])
     }
 
     pub fn is_empty(&self) -> bool {
@@ -85,6 +121,24 @@ impl LinePlot {
         })
     }
 
+    /// The actions of the line's latest version in words, if it has any.
+    pub fn deeds(&self) -> Option<String> {
+        let standing = self
+            .actions()
+            .filter(|action| action.withdrawn_in.is_none());
+        let deeds: Vec<_> = standing.map(TakenAction::in_words).collect();
+        (!deeds.is_empty()).then(|| deeds.join("; "))
+    }
+
+    /// Drops the withdrawn actions that the line had before it was copied into `talk`. They still stand in the talk in
+    /// which they were taken.
+    pub fn drop_withdrawn_copies(&mut self, talk: ConversationId) {
+        self.0.retain(|mark| match mark {
+            PlotMark::Action(action) => action.talk == talk || action.withdrawn_in.is_none(),
+            _ => true,
+        });
+    }
+
     /// All actions, including withdrawn ones.
     pub fn actions(&self) -> impl Iterator<Item = &TakenAction> {
         self.0.iter().filter_map(|mark| match mark {
@@ -93,7 +147,7 @@ impl LinePlot {
         })
     }
 
-    pub(crate) fn actions_mut(&mut self) -> impl Iterator<Item = &mut TakenAction> {
+    pub fn actions_mut(&mut self) -> impl Iterator<Item = &mut TakenAction> {
         self.0.iter_mut().filter_map(|mark| match mark {
             PlotMark::Action(action) => Some(action),
             _ => None,

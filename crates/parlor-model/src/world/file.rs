@@ -106,6 +106,10 @@ pub struct WorldTable {
     /// One sentence about the world.
     #[schemars(length(max = 2000))]
     pub about: String,
+    /// The date in the story, which characters are told when they talk with people: a day ("1931-11-14"), words of the
+    /// story's own ("the third day of Frost"), or "none". Default: "real", which is the server's date.
+    #[schemars(with = "String")]
+    pub date: Option<String>,
     /// Seed of the dice: the same seed gives the same conversations. Default: a new one each run,
     /// printed at start.
     #[schemars(with = "u64")]

@@ -62,8 +62,8 @@ impl ParlorError {
         match error {
             TalkError::UnknownWorld { .. } => Self::UnknownWorld(text),
             TalkError::UnknownTalk(_) => Self::UnknownTalk(text),
-            TalkError::ClosedWorld(_) => Self::NotAllowed(text),
-            TalkError::TooManyFacts => Self::LimitReached(text),
+            TalkError::ClosedWorld(_) | TalkError::NotTheirFact => Self::NotAllowed(text),
+            TalkError::TooManyFacts | TalkError::Playthrough(_) => Self::LimitReached(text),
             TalkError::NoCast => Self::Invalid("name at least one character".to_owned()),
             TalkError::InvalidLine => {
                 Self::Invalid("a line must not be blank or contain a NUL character".to_owned())
@@ -75,6 +75,9 @@ impl ParlorError {
             | TalkError::NobodyThere
             | TalkError::InvalidOption(_)
             | TalkError::InvalidFact
+            | TalkError::UnknownFact
+            | TalkError::InvalidSaveName
+            | TalkError::SaveDataTooLarge
             | TalkError::UnknownWitness(_)
             | TalkError::NoWitness(_) => Self::Invalid(text),
             TalkError::NoChatsHere | TalkError::NoRoomsHere => Self::Failed(text),

@@ -60,8 +60,12 @@ pub(super) fn of_lines_by(account: Uuid) -> Query {
 
 /// Replaces what is pending of talks that are about to be deleted with the news of that.
 pub(super) async fn announce_deletion(tx: &SqlTransaction, talks: &[ConversationId]) {
-    tx.run(query!(DROP_PENDING, each(talks)).slow()).await;
+    drop_pending(tx, talks).await;
     tx.run(query!(DELETIONS, each(talks)).slow()).await;
+}
+
+pub(super) async fn drop_pending(tx: &SqlTransaction, talks: &[ConversationId]) {
+    tx.run(query!(DROP_PENDING, each(talks)).slow()).await;
 }
 
 fn change(changes: &LineChanges) -> Option<&'static str> {

@@ -19,6 +19,7 @@ statements! {
         ON CONFLICT (world) DO UPDATE SET revision = c.revision + 1 RETURNING revision, standing";
     COUNT = "UPDATE fact_counts SET standing = $2 WHERE world = $1";
     KNOWN = "SELECT 1 FROM facts WHERE world = $1 AND id = $2";
+    FIND = "SELECT fact FROM facts WHERE world = $1 AND id = $2 AND fact IS NOT NULL";
     POST = "INSERT INTO facts (world, id, revision, fact) VALUES ($1, $2, $3, $4)";
     WITHDRAW = "UPDATE facts SET revision = $3, fact = NULL WHERE world = $1 AND id = $2 AND fact IS NOT NULL";
     CHANGES = "SELECT revision, id, fact FROM facts WHERE world = $1 AND revision > $2 ORDER BY revision LIMIT $3";
@@ -57,6 +58,10 @@ impl FactStore for dyn Database {
             Ok(FactPosting::Posted)
         })
         .await
+    }
+
+    async fn posted_fact(&self, world: &Slug, id: FactId) -> PortResult<Option<PostedFact>> {
+        self.row("read a fact", query!(FIND, world, id.0)).await
     }
 
     async fn withdraw_fact(&self, world: &Slug, id: FactId) -> PortResult<bool> {

@@ -44,6 +44,13 @@ statements! {
         AND NOT EXISTS (SELECT 1 FROM memories WHERE owner = $2 AND world = m.world AND character = m.character)";
     MOVE_MARKS = "UPDATE notebook_marks AS m SET owner = $2 WHERE owner = $1 AND NOT EXISTS (
         SELECT 1 FROM notebook_marks WHERE owner = $2 AND world = m.world AND character = m.character AND key = m.key)";
+    MOVE_PLAYTHROUGHS = "UPDATE playthroughs AS p SET owner = $2 WHERE owner = $1
+        AND NOT EXISTS (SELECT 1 FROM playthroughs WHERE owner = $2 AND world = p.world)";
+    MOVE_SAVES = "UPDATE saves AS s SET owner = $2 WHERE owner = $1
+        AND NOT EXISTS (SELECT 1 FROM saves WHERE owner = $2 AND world = s.world AND name = s.name)";
+    /// For the saves that are left because the account has one of the same name.
+    RENAME_SAVES = "UPDATE saves AS s SET name = name || ' (guest)' WHERE owner = $1 AND owner <> $2
+        AND NOT EXISTS (SELECT 1 FROM saves WHERE owner = $1 AND world = s.world AND name = s.name || ' (guest)')";
     MOVE_RECALLS = "UPDATE answer_recalls SET owner = $2 WHERE owner = $1";
     MOVE_PAYERS = "UPDATE conversation_payers SET account = $2 WHERE account = $1";
     COPY_NO_GOSSIP = "UPDATE accounts SET gossip = false WHERE id = $2 AND (SELECT NOT gossip FROM accounts WHERE id = $1)";
@@ -66,6 +73,10 @@ static HAND_OVER: &[&Statement] = &[
     &MOVE_ROOM_LINES,
     &MOVE_MEMORIES,
     &MOVE_MARKS,
+    &MOVE_PLAYTHROUGHS,
+    &MOVE_SAVES,
+    &RENAME_SAVES,
+    &MOVE_SAVES,
     &MOVE_RECALLS,
     &MOVE_PAYERS,
     &COPY_NO_GOSSIP,

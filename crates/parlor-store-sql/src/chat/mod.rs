@@ -18,6 +18,7 @@ pub(crate) mod memories;
 pub(crate) mod notebook;
 pub(crate) mod past_lines;
 pub(crate) mod person_usage;
+pub(crate) mod playthroughs;
 pub(crate) mod room_commit;
 pub(crate) mod room_lines;
 pub(crate) mod rooms;

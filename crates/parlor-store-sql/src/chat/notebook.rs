@@ -4,7 +4,7 @@ use super::summaries::{VOID_OF_ACQUAINTANCE, VOID_OF_ANSWERS};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::each;
-use crate::query::query;
+use crate::query::{Query, query};
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -58,19 +58,7 @@ impl Notebooks for dyn Database {
         remove: &[LineKey],
     ) -> PortResult<()> {
         let remove_marks = query!(REMOVE_MARKS, of.owner, of.world, of.character, each(remove));
-        let keep_marks = query!(
-            KEEP_MARKS,
-            of.owner,
-            of.world,
-            of.character,
-            each(keep.iter().map(|mark| mark.key)),
-            each(keep.iter().map(|mark| mark.talk)),
-            each(keep.iter().map(|mark| mark.at)),
-            each(keep.iter().map(|mark| &mark.text)),
-            each(keep.iter().map(|mark| mark.hides_line)),
-            each(keep.iter().map(|mark| mark.is_pinned))
-        );
-        let mut queries = vec![remove_marks.erasing(), keep_marks.erasing()];
+        let mut queries = vec![remove_marks.erasing(), keep_marks(of, keep).erasing()];
 
         let withheld = keep.iter().filter(|mark| mark.is_withholding());
         if let Some(earliest) = withheld.map(|mark| mark.at).min() {
@@ -131,4 +119,20 @@ impl Notebooks for dyn Database {
             self.row("read what was recalled", find).await?;
         Ok(found.map(|(of, keys)| AnswerRecall::unpack(of, &keys)))
     }
+}
+
+/// The query that inserts or overwrites marks. It voids no summary.
+pub(super) fn keep_marks(of: &Acquaintance, marks: &[NotebookMark]) -> Query {
+    query!(
+        KEEP_MARKS,
+        of.owner,
+        of.world,
+        of.character,
+        each(marks.iter().map(|mark| mark.key)),
+        each(marks.iter().map(|mark| mark.talk)),
+        each(marks.iter().map(|mark| mark.at)),
+        each(marks.iter().map(|mark| &mark.text)),
+        each(marks.iter().map(|mark| mark.hides_line)),
+        each(marks.iter().map(|mark| mark.is_pinned))
+    )
 }

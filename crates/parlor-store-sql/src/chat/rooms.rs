@@ -23,7 +23,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use uuid::Uuid;
 
-const COLUMNS: &str = "r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
+pub(super) const COLUMNS: &str =
+    "r.id, r.world, r.owner, r.revision, r.created_at, r.updated_at, r.state,
     (SELECT {jsonb_agg(member ORDER BY seat)|'[' || group_concat(member, ',' ORDER BY seat) || ']'}
      FROM room_members WHERE {room_id = r.id|room = r.seq})";
 
@@ -201,7 +202,7 @@ impl RoomStore for dyn Database {
     }
 }
 
-async fn delete(tx: &SqlTransaction, room: ConversationId) {
+pub(super) async fn delete(tx: &SqlTransaction, room: ConversationId) {
     if tx.run(query!(LOCK, room)).await > 0 {
         tx.run(query!(VOID_OF_ROOM, room).slow()).await;
         deliveries::announce_deletion(tx, &[room]).await;

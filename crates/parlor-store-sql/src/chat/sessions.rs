@@ -5,7 +5,7 @@ use super::session_lines::{LINE, LINES, LINES_SINCE};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::{AsJson, each};
-use crate::query::query;
+use crate::query::{Query, query};
 use crate::statement::{SKIP, statements};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
@@ -17,7 +17,7 @@ use parlor_ports::page::{Cursor, Page};
 use parlor_ports::sessions::{LINES_SINCE_MAX, SessionFilter, Sessions, sessions_page};
 use uuid::Uuid;
 
-const COLUMNS: &str =
+pub(super) const COLUMNS: &str =
     "id, world, character, coalesce(address, character), owner, username, title, status, lines,
     created_at, updated_at, ended_at, branched_from, options";
 
@@ -62,26 +62,7 @@ impl Sessions for dyn Database {
         lease_until: DateTime<Utc>,
     ) -> PortResult<bool> {
         const DOING: &str = "begin a session";
-        let begin = query!(
-            BEGIN,
-            character_id(&session.world, &session.character),
-            lease_until,
-            session.id,
-            session.world,
-            session.character,
-            session.address,
-            session.owner,
-            session.username,
-            session.title,
-            session.status,
-            session.lines,
-            session.created_at,
-            session.updated_at,
-            session.ended_at,
-            AsJson(&session.branched_from),
-            (!session.options.is_default()).then_some(AsJson(&session.options))
-        );
-        if self.changed(DOING, begin).await? {
+        if self.changed(DOING, begin(session, lease_until)).await? {
             return Ok(true);
         }
         // Either it was begun before, or its owner is gone.
@@ -195,4 +176,27 @@ impl Sessions for dyn Database {
         })
         .await
     }
+}
+
+/// The query that stores a session without lines, unless it exists or its owner is gone.
+pub(super) fn begin(session: &Session, lease_until: DateTime<Utc>) -> Query {
+    query!(
+        BEGIN,
+        character_id(&session.world, &session.character),
+        lease_until,
+        session.id,
+        session.world,
+        session.character,
+        session.address,
+        session.owner,
+        session.username,
+        session.title,
+        session.status,
+        session.lines,
+        session.created_at,
+        session.updated_at,
+        session.ended_at,
+        AsJson(&session.branched_from),
+        (!session.options.is_default()).then_some(AsJson(&session.options))
+    )
 }

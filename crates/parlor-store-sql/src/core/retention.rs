@@ -70,6 +70,12 @@ statements! {
             AND NOT EXISTS (SELECT 1 FROM notebook_marks AS k
                 WHERE k.owner = n.owner AND k.world = n.world AND k.character = n.character)
             AND", IS_IDLE_PERSON, "AND", HAS_NO_TALK, "LIMIT $2)";
+    EXPIRE_SAVES = "DELETE FROM saves WHERE (owner, world, name) IN (
+        SELECT owner, world, name FROM saves AS n WHERE n.saved_at < $1
+            AND", IS_IDLE_PERSON, "AND", HAS_NO_TALK, "LIMIT $2)";
+    EXPIRE_PLAYTHROUGHS = "DELETE FROM playthroughs WHERE (owner, world) IN (
+        SELECT owner, world FROM playthroughs AS n WHERE n.changed_at < $1
+            AND", IS_IDLE_PERSON, "AND", HAS_NO_TALK, "LIMIT $2)";
 }
 
 decode_fields! {
@@ -177,10 +183,19 @@ impl RetentionStore for dyn Database {
     }
 
     async fn expire_notebooks(&self, before: DateTime<Utc>, limit: u32) -> PortResult<u64> {
-        let marks = query!(EXPIRE_MARKS, before, limit).erasing();
-        let memories = query!(EXPIRE_MEMORIES, before, limit).erasing();
+        let statements = [
+            &EXPIRE_MARKS,
+            &EXPIRE_MEMORIES,
+            &EXPIRE_SAVES,
+            &EXPIRE_PLAYTHROUGHS,
+        ];
+        let queries = statements.map(|statement| query!(*statement, before, limit).erasing());
         self.transaction("delete expired notebooks", move |tx| async move {
-            Ok(tx.run(marks).await + tx.run(memories).await)
+            let mut deleted = 0;
+            for query in queries {
+                deleted += tx.run(query).await;
+            }
+            Ok(deleted)
         })
         .await
     }

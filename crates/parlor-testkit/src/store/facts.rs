@@ -4,7 +4,7 @@ use super::fixture::slug;
 use super::sessions::at;
 use futures::future::join_all;
 use parlor_model::FactId;
-use parlor_model::plot::{CastCircle, PostedFact};
+use parlor_model::plot::{CastCircle, FactPoster, PostedFact};
 use parlor_ports::facts::FactPosting;
 use parlor_ports::store::Store;
 use std::sync::Arc;
@@ -17,6 +17,7 @@ fn fact(n: u128) -> PostedFact {
         known_by: CastCircle::everybody(),
         secret: false,
         at: at(0),
+        poster: FactPoster::Game,
     }
 }
 

@@ -35,6 +35,7 @@ mod notebook;
 mod outbox;
 mod pacing;
 mod past_lines;
+mod playthroughs;
 mod presence;
 mod recall;
 mod relief;
@@ -71,6 +72,7 @@ pub use notebook::*;
 pub use outbox::*;
 pub use pacing::*;
 pub use past_lines::*;
+pub use playthroughs::*;
 pub use presence::*;
 pub use recall::*;
 pub use relief::*;
@@ -196,6 +198,9 @@ macro_rules! store_conformance {
             places_tell_of_pause_and_pace
             an_arrival_survives_the_outbox
             facts_are_posted_once_within_their_limit
+            a_loaded_save_has_its_lines_as_they_were
+            a_summary_that_was_begun_before_loading_is_not_stored
+            saves_keep_their_limits_and_go_with_the_account
             a_session_begins_once
             a_session_ends_with_the_account
             a_session_is_closed_and_taken_up_again

@@ -134,6 +134,7 @@ impl DispatcherRole {
         if let Some(before) = before.filter(|line| task.rewrites() == Some(line.changes.revision))
             && let Some(mut line) = before.edited(&edit)
         {
+            line.changes.plot.drop_withdrawn_copies(new.session);
             line.changes.add_plot(new.plot.clone());
             line.changes.set_cut_off(new.is_cut_off);
             self.parts

@@ -314,7 +314,10 @@ impl Chat for ChatService {
             true => typed::filled(&self.as_talk(&session, visitor), text, PERSON_SEAT, &[])?,
             false => text,
         };
-        let plot = typed::narrowed(&world, actions)?;
+        let plot = world
+            .plot
+            .allowing(actions)
+            .map_err(ChatError::Impossible)?;
         let care = self.mark(&world, &session, id, &text).await?;
         let mut line = NewLine {
             session: session.id,

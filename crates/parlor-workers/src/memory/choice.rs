@@ -9,11 +9,12 @@ use parlor_model::{ConversationId, MessageId, Name};
 use parlor_ports::dialect::MemoryRoom;
 use std::cell::RefCell;
 
-/// How many of the latest lines are searched for disclosures and gossip, and how many of each are
+/// How many of the latest lines are searched for disclosures, gossip, and events or actions, and how many of each are
 /// always included.
 pub(super) const LATEST_LINES: usize = 4_000;
 const DISCLOSURES_MAX: usize = 16;
 const GOSSIP_MAX: usize = 2;
+const DEEDS_MAX: usize = 8;
 /// A script receives this many of the latest lines, plus a quarter as many that are relevant to the
 /// question.
 const SCRIPT_LINES_MAX: usize = 600;
@@ -110,7 +111,7 @@ impl MemoryChoice<'_> {
         let person = self.reach.reading.search.addressed_person();
         let is_theirs = |found: &FoundLine<'_>| {
             let line = &found.indexed.line;
-            line.account == person && line.passes_on.is_none()
+            line.account == person && line.passes_on.is_none() && !line.is_narration()
         };
 
         let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
@@ -158,7 +159,7 @@ impl MemoryChoice<'_> {
             .collect()
     }
 
-    /// Returns the person's notebook entries, the latest gossip, and what the addressed person has
+    /// Returns the person's notebook entries, the latest gossip, events and actions, and what the addressed person has
     /// said about themselves.
     fn always_in_mind<'p>(&self, past: &Past<'p>, indexes: &[&LineIndex]) -> Vec<FoundLine<'p>> {
         let written = indexes[MemoryReach::WRITTEN];
@@ -177,6 +178,11 @@ impl MemoryChoice<'_> {
                 && self.reach.source_of(**found) != MemorySource::Own
         };
         lines.extend(latest.iter().filter(is_hearsay).take(GOSSIP_MAX));
+        let is_deed = |found: &&FoundLine<'_>| {
+            let plot = &found.indexed.line.changes.plot;
+            plot.is_narration() || plot.actions().next().is_some()
+        };
+        lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
         if let Some(person) = self.reach.reading.search.addressed_person() {
             lines.extend(past.with_later_lines(Past::disclosures(latest, person, DISCLOSURES_MAX)));
         }
@@ -213,6 +219,8 @@ impl MemoryChoice<'_> {
             source: self.reach.source_of(found),
             at: found.indexed.line.at,
             text,
+            is_narration: found.indexed.line.is_narration(),
+            deeds: found.indexed.line.changes.plot.deeds(),
         }
     }
 }

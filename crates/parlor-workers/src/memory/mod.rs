@@ -116,7 +116,7 @@ impl TalkMemory {
         let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
         let search = MemorySearch::for_turn(world, context, history);
         let (recall, zone) = tokio::try_join!(
-            self.read(search, context, history, in_sight, room),
+            self.read(search, context, history, in_sight, room, prompt.event()),
             self.zone(context)
         )?;
 
@@ -181,6 +181,7 @@ impl TalkMemory {
                 history,
                 &history.lines,
                 MemoryRoom::default(),
+                None,
             )
             .await?;
         recall.look(None, |choice| choice.choose_for_script()).await
@@ -200,6 +201,7 @@ impl TalkMemory {
         history: &TalkHistory,
         in_sight: &[RoomLine],
         room: MemoryRoom,
+        event: Option<&str>,
     ) -> PortResult<Arc<TurnRecall>> {
         let store = &**self.runner.store();
         let mut memory = PersonMemory::default();
@@ -231,7 +233,7 @@ impl TalkMemory {
                 talk: context.room.id,
                 ids: in_sight.iter().map(|line| line.id).collect(),
             },
-            said: said_last(context, &history.lines),
+            said: event.map_or_else(|| said_last(context, &history.lines), str::to_owned),
             present: context.room.names_of(&context.audience),
             room,
         }))
@@ -265,7 +267,14 @@ impl TalkMemory {
         query: NotebookQuery,
     ) -> PortResult<Vec<NotebookEntry>> {
         let store = &**self.runner.store();
-        let search = MemorySearch::for_notebook(world, of);
+        let playthrough = self
+            .runner
+            .facts
+            .playthrough(&of.world, Some(of.owner), store);
+        let search = MemorySearch {
+            playthrough: Arc::new(playthrough.await?),
+            ..MemorySearch::for_notebook(world, of)
+        };
         let sources = search.sources(&self.runner, false).await?;
         let reading = MemoryReading::load(store, search, store.memory(of).await?, &sources).await?;
         let snapshots = snapshots(&sources).await;

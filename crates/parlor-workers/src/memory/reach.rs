@@ -5,6 +5,7 @@
 //! - A line of another talk may be recalled if all current listeners heard it. Gossip may be
 //!   recalled if the person it is about is the only person listening.
 //! - A branch, its source and the source's other branches recall nothing from each other.
+//! - Nothing is recalled from a time that the person has abandoned by loading a save.
 
 use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
@@ -213,7 +214,6 @@ impl RecallScope for MemoryReach<'_> {
         let is_known = match (&self.kinds[found.source], current) {
             (SourceKind::Written, _) => return true,
             (_, Some(current)) => self.is_known_here(current, line),
-            (_, None) if line.is_narration() => false,
             (SourceKind::Chats, None) => search.has_chats() && is_from_unrelated(),
             (SourceKind::Room(other), None) => {
                 self.is_known_from(other, line) && is_from_unrelated()
@@ -223,6 +223,7 @@ impl RecallScope for MemoryReach<'_> {
 
         let is_forgotten = |origin| forgetting.covers_origin(line, origin);
         is_known
+            && !search.playthrough.has_abandoned(line.at)
             && search.character_since.is_none_or(|since| since <= line.at)
             && !forgetting.covers(line)
             && !forgetting.hides(line)

@@ -4,6 +4,7 @@ use crate::past_cache::PastSource;
 use crate::step::StepRunner;
 use crate::turn::{TalkHistory, TurnContext};
 use chrono::{DateTime, Utc};
+use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomCharacter, SeatNumber};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{Name, Slug, World};
@@ -23,6 +24,8 @@ pub(super) struct MemorySearch {
     pub(super) character_since: Option<DateTime<Utc>>,
     /// The person who asks.
     pub(super) person: Option<Uuid>,
+    /// That person's playthrough.
+    pub(super) playthrough: Arc<Playthrough>,
     /// The people who will hear what is recalled.
     pub(super) listeners: Vec<Uuid>,
     /// True if the character remembers the person beyond this talk.
@@ -64,6 +67,7 @@ impl MemorySearch {
             character: context.me.slug.clone(),
             character_since: context.me.since,
             person,
+            playthrough: history.playthrough.clone(),
             remembers_other_talks: remembers_other_talks && person.is_some(),
             is_alone: person.is_some() && context.confidant() == person,
             has_notes: context.account_at(context.turn.to) == person
@@ -87,6 +91,7 @@ impl MemorySearch {
             character_since: world.character(&of.character).and_then(|me| me.since),
             world,
             person: Some(of.owner),
+            playthrough: Arc::default(),
             listeners: vec![of.owner],
             remembers_other_talks: true,
             is_alone: true,

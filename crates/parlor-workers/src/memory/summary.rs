@@ -10,8 +10,8 @@ use parlor_model::past_talks::Past;
 use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
 use parlor_model::refusal::is_refusal;
-use parlor_model::room::Room;
-use parlor_model::{AnswerState, MessageKind, Prompt, PromptLine, SpeakerRole, World, words};
+use parlor_model::room::{Room, RoomLine};
+use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World, words};
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
@@ -125,6 +125,12 @@ impl Summaries {
             return Ok(());
         };
 
+        // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
+        let store = &self.store;
+        if store.session(due.talk).await?.is_none() && store.room(due.talk).await?.is_none() {
+            return Ok(());
+        }
+
         let mut memory = due.memory.clone();
         let mut done = 0;
         if due.lines.len() > 2 * UNSUMMARIZED_MAX && memory.through == memory.since {
@@ -179,9 +185,18 @@ fn continues_summary(summary: &str, before: &str) -> bool {
         && (2 * summary.len() >= before.len() || words::query(summary).iter().any(is_kept))
 }
 
+fn with_deeds(line: &RoomLine) -> String {
+    match line.changes.plot.deeds() {
+        Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
+        None => line.text.clone(),
+    }
+}
+
 /// A summary that lacks enough lines to be renewed.
 pub(super) struct DueSummary {
     of: Acquaintance,
+    /// The talk whose answer has found it due.
+    talk: ConversationId,
     memory: PersonMemory,
     /// The lines that it lacks, oldest first.
     lines: Vec<PromptLine>,
@@ -205,13 +220,13 @@ impl DueSummary {
             .latest()
             .take_while(|found| found.indexed.line.at > memory.through);
 
-        // Only the person's lines and the character's answers to them count, because the person
-        // can't take back any others.
+        // Only the person's lines, the character's answers to them, and the narration of their chats count, because the
+        // person can't take back any others.
         let lacking = new.take(SUMMARIZED_LINES_MAX).filter_map(|found| {
             let line = &found.indexed.line;
             let from = match reach.source_of(found) {
                 MemorySource::Own => current.room.name_of(current.speaker),
-                MemorySource::Heard(name) if line.role == SpeakerRole::User => name,
+                MemorySource::Heard(name) if !line.is_by_character() => name,
                 MemorySource::Heard(_) | MemorySource::Notebook => return None,
             };
             let is_between_them = line.account == Some(of.owner) && line.passes_on.is_none();
@@ -243,13 +258,14 @@ impl DueSummary {
             .collect();
         let lines = lacking.into_iter().rev().map(|(found, from)| PromptLine {
             from,
-            text: found.indexed.line.text.clone(),
+            text: with_deeds(&found.indexed.line),
             kind: MessageKind::Line,
             sentiment: 0.0,
         });
         Some(Self {
             lines: lines.collect(),
             of,
+            talk: current.room.id,
             memory: memory.clone(),
             times,
         })

@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use parlor_engine::rooms::{PersonLine, RoomRules};
 use parlor_model::hex::hex;
 use parlor_model::past_talks::TakenBack;
-use parlor_model::plot::CastCircle;
+use parlor_model::plot::{CastCircle, LinePlot};
 use parlor_model::room::{
     MemberStanding, NamedRoomLine, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
     SeatNumber,
@@ -286,7 +286,8 @@ impl RoomApi for RoomService {
         host.quota.take(slot.account).await?;
         let local = host.local_room(slot.talk).await?;
         let runtime = host.runtime(&local.room()?.world)?;
-        let plot = typed::narrowed(runtime.engine.world(), line.actions.clone())?;
+        let plot = runtime.engine.world().plot.allowing(line.actions.clone());
+        let plot = plot.map_err(impossible)?;
 
         if slot.is_guest {
             let world = &runtime.engine.world().name;
@@ -303,6 +304,12 @@ impl RoomApi for RoomService {
         };
         let phrases = &runtime.engine.world().crisis_phrases;
         let marked = stretch::mark(&host.runner, phrases, incoming).await?;
+
+        let room = local.room()?;
+        let retold =
+            host.answerer
+                .retold_to_people(runtime.engine.world(), &room, slot.account, &line.text);
+        let retold = Box::pin(retold).await?;
 
         let locked = local.lock().await;
         let mut newest = None;
@@ -330,6 +337,9 @@ impl RoomApi for RoomService {
             };
             let mut said = rules.say(room, said, host.runner.clock().now());
             said.changes.add_plot(plot.clone());
+            if let Some(fact) = retold {
+                said.changes.add_plot(LinePlot::told_by_person(fact));
+            }
             if line.is_owed {
                 RoomRules::owe_answers(room, &said);
             }

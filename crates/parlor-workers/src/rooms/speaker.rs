@@ -230,6 +230,7 @@ async fn settle_rewrite(
         // Keep the stricter privacy, because the line's other versions can be selected again.
         let drawn_from = drawn_from.max(line.drawn_from);
         Ok(rewritten.map(|mut line| {
+            line.changes.plot.drop_withdrawn_copies(local.id);
             line.changes.add_plot(said.plot.clone());
             line.changes
                 .set_cut_off(said.trouble == Some(AnswerState::CutOff));

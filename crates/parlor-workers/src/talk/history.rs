@@ -3,13 +3,12 @@
 //! Chats and rooms read a [`HistorySpan`] from their tables; all that is decided about it is decided here.
 
 use crate::memory::Forgetting;
-use crate::step::WorldRuntime;
+use crate::step::{StepRunner, WorldRuntime};
 use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::room::RoomLine;
 use parlor_model::{Character, LineCare, MessageId, World};
 use parlor_ports::PortResult;
-use parlor_ports::store::Store;
 use std::sync::Arc;
 
 /// A model gets between one and two blocks of a long talk, so that the start rarely moves and can be cached.
@@ -102,7 +101,7 @@ impl WitnessedLines {
     /// Those that the speaker may draw on before these listeners.
     pub(crate) async fn history(
         self,
-        store: &dyn Store,
+        runner: &StepRunner,
         runtime: &WorldRuntime,
         context: &TurnContext<'_>,
     ) -> PortResult<TalkHistory> {
@@ -139,12 +138,17 @@ impl WitnessedLines {
             .filter_map(|member| member.account);
         let people = people.filter(|person| reads_the_past || Some(*person) != asker);
         let world = &context.room.world;
-        let forgetting = Forgetting::load(store, world, &context.me.slug, people.collect()).await?;
+        let store = &**runner.store();
+        let (forgetting, playthrough) = tokio::try_join!(
+            Forgetting::load(store, world, &context.me.slug, people.collect()),
+            runner.facts.playthrough(world, asker, store),
+        )?;
 
         // A person who has had everything forgotten still has their own lines in a talk that they continue.
         lines.retain(|line| {
             !forgetting.hides(line) && (line.account == asker || !forgetting.covers(line))
         });
+        lines.retain(|line| !playthrough.has_abandoned(line.at));
         lines.extend(last);
         Ok(TalkHistory {
             lines,
@@ -153,6 +157,7 @@ impl WitnessedLines {
             unread: after,
             is_whole,
             care,
+            playthrough: Arc::new(playthrough),
         })
     }
 

@@ -1,9 +1,7 @@
 //! What becomes of the words that a person types, in a new line or in an edit.
 
 use parlor_engine::rooms::RoomRules;
-use parlor_model::World;
 use parlor_model::card::with_names;
-use parlor_model::plot::LinePlot;
 use parlor_model::room::{Room, SeatNumber};
 use parlor_ports::chat::ChatError;
 
@@ -34,22 +32,4 @@ pub(crate) fn filled(
         return Err(ChatError::Impossible(why));
     }
     Ok(filled)
-}
-
-/// The plot of a line whose answers may take only these actions.
-pub(crate) fn narrowed(
-    world: &World,
-    mut actions: Option<Vec<String>>,
-) -> Result<LinePlot, ChatError> {
-    let is_known = |name: &String| world.plot.actions.iter().any(|action| action.name == *name);
-    if let Some(names) = &mut actions {
-        if !names.iter().all(is_known) {
-            return Err(ChatError::Impossible(
-                "'actions' has an unknown name: use those under [[actions]] in the world file",
-            ));
-        }
-        names.sort();
-        names.dedup();
-    }
-    Ok(LinePlot::allowing(actions))
 }

@@ -54,7 +54,7 @@ pub(crate) struct KeyCreateArgs {
     /// How long it is valid: 12h, 30d, 8w, .. [default: never]
     #[arg(long, value_name = "TIME", value_parser = lifetime)]
     expires: Option<TimeDelta>,
-    /// Allow the key to sign people in from your backend (POST /api/tokens)
+    /// Allow the key to sign people in from your backend (POST /api/tokens), and to post, give and withdraw facts
     #[arg(long, conflicts_with = "worlds")]
     people: bool,
     /// Print as JSON

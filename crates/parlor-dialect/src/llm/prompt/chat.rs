@@ -9,6 +9,7 @@
 //! Providers cache the beginning of a prompt and charge less for it the next time. So everything that changes from line
 //! to line comes after the history, and does not affect how much room the history gets.
 
+mod days;
 mod marks;
 mod memories;
 mod note;

@@ -5,7 +5,7 @@ use crate::llm::tokens::estimate;
 use parlor_model::Prompt;
 use parlor_model::prompt::{PromptFact, PromptFactKind};
 
-const HEADINGS: [(PromptFactKind, &str); 5] = [
+const HEADINGS: [(PromptFactKind, &str); 6] = [
     (PromptFactKind::Witnessed, "What you know:"),
     (PromptFactKind::Hearsay, "What you have only been told:"),
     (
@@ -19,6 +19,10 @@ const HEADINGS: [(PromptFactKind, &str); 5] = [
     (
         PromptFactKind::HappenedHere,
         "What has happened during this talk, the latest first:",
+    ),
+    (
+        PromptFactKind::OwnDeed,
+        "The actions that you have already taken during this talk, the latest first:",
     ),
 ];
 

@@ -25,6 +25,8 @@ pub(crate) struct SaidLine {
     id: Option<Uuid>,
     /// The names of the only actions that the answer may take. Default: all that the character has.
     actions: Option<Vec<String>>,
+    /// True if `content` is an event and not your line. It is added as narration, and the character reacts to it.
+    narration: Option<bool>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     stream: Option<bool>,
 }

@@ -2,7 +2,7 @@
 
 use crate::access::Viewer;
 use parlor_model::World;
-use parlor_model::plot::{CastCircle, CircleMember, PostedFact};
+use parlor_model::plot::{CastCircle, CircleMember, PlaythroughFact, PostedFact};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
@@ -21,8 +21,13 @@ pub(crate) struct NewFact {
     /// True if they are to keep it. A model may be talked out of it.
     #[serde(default)]
     pub(super) secret: bool,
-    /// Id of the chat or room in which alone it happens: one of yours, or any for an administrator or operator.
+    /// Id of the chat or room in which alone it happens: one of yours, or any for a backend, an administrator or an
+    /// operator.
     pub(super) talk: Option<Uuid>,
+    /// The player in whose playthrough alone it happens: your backend's id of them, or the id of their account. Needs a
+    /// backend's key or an administrator.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) player: Option<String>,
 }
 
 /// Something that has happened.
@@ -69,4 +74,59 @@ pub(crate) struct FactList {
     /// Pass it as `after` to get the next page; null on the last page.
     #[schema(required = true)]
     pub(super) next_after: Option<u64>,
+}
+
+/// A fact for a player. Give `id`, `text` or both.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"id": "letter"}))]
+pub(crate) struct FactGift {
+    /// The `id` of a fact in the world file, or of one that was posted. With `text`, also a new name of your choice.
+    pub(super) id: Option<String>,
+    /// The words in which the player learns it. Without `id`, it is the fact of the world file that has exactly this
+    /// text, or else a new one.
+    #[schema(max_length = 1000)]
+    pub(super) text: Option<String>,
+}
+
+/// An event or a given fact of one playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PlayerFact {
+    /// Its id.
+    id: Uuid,
+    /// The words; null for a fact that was posted to the whole world.
+    #[schema(required = true)]
+    text: Option<String>,
+    /// True if the player was given it.
+    given: bool,
+    /// True if it is a fact of the world file, which conditions there can name.
+    in_world_file: bool,
+}
+
+impl PlayerFact {
+    pub(super) fn of(fact: PlaythroughFact, world: &World) -> Self {
+        let in_file = world.plot.facts.get(fact.id);
+        Self {
+            id: fact.id.0,
+            text: fact.text.or_else(|| Some(in_file?.text.clone())),
+            given: fact.given_at.is_some(),
+            in_world_file: in_file.is_some(),
+        }
+    }
+}
+
+/// The events and given facts of one playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PlayerFactList {
+    /// Oldest first.
+    pub(super) items: Vec<PlayerFact>,
+}
+
+/// The date in a story.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"date": "1931-11-15"}))]
+pub(crate) struct PlayerDate {
+    /// A day (`1931-11-15`), up to 80 characters of your own, `none` or `real`.
+    pub(super) date: String,
 }

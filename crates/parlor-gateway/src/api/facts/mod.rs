@@ -1,7 +1,8 @@
-//! Lets a program post facts to a world or to one talk, and list and withdraw them.
+//! Lets a program post facts to a world, a playthrough or a talk, and list and withdraw them.
 
 pub(crate) mod case;
 mod json;
+pub(crate) mod players;
 
 use self::json::{FactList, FactShape, NewFact};
 use super::conversations::{derived_key, idempotency_key};
@@ -13,11 +14,12 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
-use parlor_model::plot::PostedFact;
+use parlor_model::plot::{FactPoster, PlaythroughChange, PlaythroughFact, PostedFact};
 use parlor_model::room::RoomLine;
 use parlor_model::{ConversationId, FactId, MessageId, World};
 use parlor_talks::{StoredTalk, Talks};
 use serde::Deserialize;
+use std::sync::Arc;
 use utoipa::IntoParams;
 use uuid::Uuid;
 
@@ -26,7 +28,8 @@ const FACTS_PER_PAGE: u32 = 200;
 /// Make something happen
 ///
 /// Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
-/// shows as narration. With an `Idempotency-Key` it happens once, however often it is sent.
+/// shows as narration. With `player` it happens in that playthrough alone. With an `Idempotency-Key` it happens once,
+/// however often it is sent. A game's backend sends the key from `parlor key create --people`.
 #[utoipa::path(post, path = "/api/worlds/{world}/facts", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -37,8 +40,10 @@ const FACTS_PER_PAGE: u32 = 200;
     responses(
         (status = 201, body = FactShape, description = "It has happened."),
         (status = 400, description = "`invalid_idempotency_key`"),
-        (status = 422, description = "`invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `too_many_facts`, `idempotency_key_reused`"),
+        (status = 422, description = "`invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `talk_and_player`, `too_many_facts`, `idempotency_key_reused`"),
         WorldErrors,
+        (status = 403, description = "`not_admin`, `not_a_backend`"),
+        (status = 404, description = "`unknown_world`, `unknown_player`"),
     ))]
 pub(crate) async fn post_fact(
     viewer: Viewer,
@@ -47,7 +52,7 @@ pub(crate) async fn post_fact(
     headers: HeaderMap,
     JsonBody(body): JsonBody<NewFact>,
 ) -> Result<(StatusCode, Json<FactShape>), Problem> {
-    let world = app.enter(&viewer, &world)?;
+    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
 
     // Validate everything before storing the key, so that a caller can fix a request and reuse its
     // key.
@@ -56,6 +61,15 @@ pub(crate) async fn post_fact(
         .talks
         .witnesses(viewer.cast_view(), &world, body.known_by.as_deref());
     let known_by = known_by.await?;
+    if body.talk.is_some() && body.player.is_some() {
+        let detail =
+            "a talk belongs to its player's playthrough anyway: leave out 'player' or 'talk'";
+        return Err(Problem::refused("talk_and_player", detail).with("field", "player"));
+    }
+    let player = match &body.player {
+        Some(name) => Some(players::player_named(&app, &viewer, &world, name).await?),
+        None => None,
+    };
     let talk = narrated_talk(&app, &viewer, &world, body.talk).await?;
     if let Some(talk) = &talk {
         if body.secret {
@@ -65,8 +79,15 @@ pub(crate) async fn post_fact(
         Talks::check_witnesses(talk, &world, &known_by)?;
     }
 
+    // A key counts for each playthrough and talk by itself, and a visitor can't use up one that the game will need.
+    let scope = match (&player, body.talk) {
+        (Some(player), _) => format!("fact for {}", player.owner),
+        (None, Some(talk)) => format!("fact in {talk}"),
+        (None, None) if viewer.as_poster() == FactPoster::Visitor => "fact by a visitor".to_owned(),
+        (None, None) => "fact".to_owned(),
+    };
     let id = match idempotency_key(&headers)? {
-        Some(key) => derived_key(&app, &world, &format!("fact {key}"), &body).await?,
+        Some(key) => derived_key(&app, &world, &format!("{scope} {key}"), &body).await?,
         None => (app.ids)(),
     };
     let fact = PostedFact {
@@ -75,13 +96,19 @@ pub(crate) async fn post_fact(
         known_by,
         secret: body.secret,
         at: app.clock.now(),
+        poster: viewer.as_poster(),
     };
-    match talk {
-        Some(talk) => {
+
+    match (talk, player) {
+        (Some(talk), _) => {
             let line = RoomLine::narration(MessageId(id), fact.text.clone(), fact.at);
             app.talks.narrate(&talk, line, &fact.known_by).await?;
         }
-        None => app.talks.post_fact(&world, &fact).await?,
+        (None, Some(player)) => {
+            let event = PlaythroughChange::Add(PlaythroughFact::from(fact.clone()));
+            app.talks.change_playthrough(&player, event).await?;
+        }
+        (None, None) => app.talks.post_fact(&world, &fact).await?,
     }
 
     Ok((
@@ -99,7 +126,7 @@ pub(crate) struct FactsQuery {
 
 /// The facts that were posted
 ///
-/// Secrets are listed only for an administrator.
+/// Secrets are listed only for a backend or an administrator.
 #[utoipa::path(get, path = "/api/worlds/{world}/facts", tag = "worlds",
     params(("world" = String, Path, description = "Slug of the world.", example = "friends"), FactsQuery),
     responses((status = 200, body = FactList, description = "One page."), WorldErrors))]
@@ -108,8 +135,9 @@ pub(crate) async fn posted_facts(
     State(app): State<AppState>,
     Path(world): Path<String>,
     Query(query): Query<FactsQuery>,
+    headers: HeaderMap,
 ) -> Result<Json<FactList>, Problem> {
-    let world = app.enter(&viewer, &world)?;
+    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
     let changes = app
         .store
         .fact_changes(&world.name, query.after.unwrap_or(0).into(), FACTS_PER_PAGE)
@@ -118,7 +146,7 @@ pub(crate) async fn posted_facts(
         .get(FACTS_PER_PAGE as usize - 1)
         .map(|last| last.revision);
     let facts = changes.into_iter().filter_map(|change| change.fact);
-    let shown = facts.filter(|fact| !fact.secret || viewer.is_admin());
+    let shown = facts.filter(|fact| !fact.secret || viewer.as_poster() == FactPoster::Game);
     let items = shown
         .map(|fact| FactShape::of(fact, &viewer, &world))
         .collect();
@@ -134,7 +162,8 @@ pub(crate) struct WithdrawalQuery {
 
 /// Withdraw a fact
 ///
-/// Nobody knows it any more. Lines in which it was told stay as they are.
+/// Nobody knows it any more. Lines in which it was told stay as they are. A fact that a backend or an
+/// administrator has posted can be withdrawn only by one of these, and an operator's not by a visitor.
 #[utoipa::path(delete, path = "/api/worlds/{world}/facts/{id}", tag = "worlds",
     params(
         ("world" = String, Path, description = "Slug of the world.", example = "friends"),
@@ -145,6 +174,7 @@ pub(crate) struct WithdrawalQuery {
         (status = 204, description = "It is withdrawn, or was before."),
         (status = 422, description = "`unknown_talk`"),
         WorldErrors,
+        (status = 403, description = "`not_admin`, `not_your_fact`"),
         (status = 404, description = "`unknown_world`, `unknown_fact`"),
     ))]
 pub(crate) async fn withdraw_fact(
@@ -152,20 +182,40 @@ pub(crate) async fn withdraw_fact(
     State(app): State<AppState>,
     Path((world, id)): Path<(String, String)>,
     Query(query): Query<WithdrawalQuery>,
+    headers: HeaderMap,
 ) -> Result<StatusCode, Problem> {
-    let world = app.enter(&viewer, &world)?;
+    let (viewer, world) = enter(&app, viewer, &headers, &world).await?;
     let unknown = || {
-        let detail = "no such fact was posted: add ?talk=ID if it happened in a talk, or take it out of the world file";
+        let detail = "no such fact was posted: add ?talk=ID if it happened in a talk, withdraw it under \
+                      /players/PLAYER/facts if it happened for one player, or take it out of the world file";
         Problem::not_found("unknown_fact", detail)
     };
     let id: FactId = id.parse().map_err(|_| unknown())?;
     let is_known = match narrated_talk(&app, &viewer, &world, query.talk).await? {
         Some(talk) => app.talks.withdraw_narration(&talk, MessageId(id.0)).await?,
-        None => app.talks.withdraw_fact(&world, id).await?,
+        None => {
+            app.talks
+                .withdraw_fact(&world, id, viewer.as_poster())
+                .await?
+        }
     };
     is_known
         .then_some(StatusCode::NO_CONTENT)
         .ok_or_else(unknown)
+}
+
+/// The caller, who may be a game's backend, and the world with this name if they may enter it.
+async fn enter(
+    app: &AppState,
+    viewer: Viewer,
+    headers: &HeaderMap,
+    world: &str,
+) -> Result<(Viewer, Arc<World>), Problem> {
+    let viewer = viewer
+        .or_backend(headers, &app.auth, &*app.world(world)?)
+        .await?;
+    let world = app.enter(&viewer, world)?;
+    Ok((viewer, world))
 }
 
 /// The talk that a request names, if it names one. Somebody else's talk is reported as unknown.
@@ -185,7 +235,7 @@ async fn narrated_talk(
         }
         _ => {
             let detail = format!(
-                "you have no chat or room {id} in '{}': send its owner's token, or an administrator's",
+                "you have no chat or room {id} in '{}': send its owner's token, a backend's key, or an administrator's token",
                 world.name
             );
             Err(Problem::refused("unknown_talk", detail).with("field", "talk"))

@@ -132,7 +132,16 @@ pub(crate) async fn say(
     }
 
     let is_streamed = stream::is_wanted(body.stream, &headers);
+    let now = door.auth.clock.now();
     let connection = RequestConnection::to(door, &person, talk, None, is_streamed).await?;
+    let request = match request {
+        SeatRequest::Line(event) if body.narration == Some(true) => {
+            let seat = &connection.client.subscription.seat;
+            seat.narrate_for_reaction(&connection.talk, event, now)
+                .await?
+        }
+        other => other,
+    };
     respond(connection, request, is_streamed).await
 }
 

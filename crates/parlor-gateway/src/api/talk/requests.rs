@@ -25,6 +25,9 @@ pub(crate) struct SaidRoomLine {
     pub(crate) to: Option<Value>,
     /// Who alone hears it, in the form of `to`; or true for those in `to`.
     pub(crate) whisper: Option<Value>,
+    /// True if `content` is an event and not your line. It is added as narration, and a character reacts to it.
+    /// Only the room's owner may send one.
+    pub(crate) narration: Option<bool>,
     /// True: server-sent events, as with `Accept: text/event-stream`.
     pub(crate) stream: Option<bool>,
 }

@@ -7,15 +7,16 @@ use super::cast::CheckedCast;
 use super::context::CheckContext;
 use crate::past_talks::TermRun;
 use crate::spelling::{shorten, suggest};
+use crate::story_date::StoryDate;
 use crate::world::file::WorldFile;
 use crate::world::plot::tables::{MysteryTable, PersonConditionTable};
 use crate::world::plot::{
     CastCircle, CircleMember, CircleNames, FactBook, Mystery, PersonCondition, WorldPlot,
+    id_of_fact,
 };
 use crate::{CrisisHelp, FactId, Place};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
-use uuid::Uuid;
 
 pub(super) fn check(
     context: &CheckContext<'_>,
@@ -24,8 +25,14 @@ pub(super) fn check(
     places: &[Place],
     phrases: &CrisisHelp,
 ) -> WorldPlot {
+    let date = file.world.date.as_deref().map(StoryDate::parse).transpose();
+    let date = date.inspect_err(|error| context.report("/world/date", error.to_string()));
+    let date = date.ok().flatten().unwrap_or_default();
     if file.facts.is_empty() && file.actions.is_empty() && file.mystery.is_none() {
-        return WorldPlot::default();
+        return WorldPlot {
+            date,
+            ..WorldPlot::default()
+        };
     }
 
     let numbered = file.facts.iter().enumerate();
@@ -50,6 +57,7 @@ pub(super) fn check(
         facts,
         actions: check.actions(),
         mystery: file.mystery.as_ref().and_then(|table| check.mystery(table)),
+        date,
     }
 }
 
@@ -99,10 +107,7 @@ impl PlotCheck<'_> {
     fn id_of(&self, index: usize) -> FactId {
         let table = &self.file.facts[index];
         let name = table.id.as_ref().unwrap_or(&table.text);
-        FactId::derive(
-            Uuid::NAMESPACE_URL,
-            &format!("/worlds/{}/facts/{name}", self.file.world.name),
-        )
+        id_of_fact(&self.file.world.name, name)
     }
 
     /// Returns the index of the fact with this id, and reports an unknown id.

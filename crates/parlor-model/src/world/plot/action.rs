@@ -26,6 +26,8 @@ pub struct ActionRule {
     pub when: Vec<TermRun>,
     /// True if it is enough that a line mentions one of the phrases, without requesting it.
     pub on_mention: bool,
+    /// True if it applies to the events that the character reacts to, and to no line.
+    pub on_event: bool,
     pub arguments: Value,
     pub says: Option<String>,
 }

@@ -72,6 +72,11 @@ impl Fact {
         self.known_by.includes(me) && (me.owner.is_none() || !self.is_secret())
     }
 
+    /// True for a secret, and for a lie that covers one.
+    pub fn is_guarded(&self) -> bool {
+        self.is_secret() || self.covers.is_some()
+    }
+
     /// The facts that a person must know before they are told this one.
     pub fn needs(&self) -> &[FactId] {
         match &self.secrecy {
@@ -89,6 +94,21 @@ pub struct PostedFact {
     pub known_by: CastCircle,
     pub secret: bool,
     pub at: DateTime<Utc>,
+    #[serde(default)]
+    pub poster: FactPoster,
+}
+
+/// Who has posted a fact. It can be withdrawn only by a caller of the same rank or a higher one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum FactPoster {
+    /// Anybody who may enter the world.
+    Visitor,
+    /// An operator who has not signed in as an administrator. A fact that was stored without its poster counts as theirs.
+    #[default]
+    Operator,
+    /// A backend's key, an administrator, or a program that embeds Parlor.
+    Game,
 }
 
 impl From<PostedFact> for Fact {

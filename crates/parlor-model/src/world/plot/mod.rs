@@ -8,24 +8,72 @@ mod action;
 mod book;
 mod circle;
 mod fact;
+mod playthrough;
 pub mod tables;
 
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
 pub use self::circle::{CastCircle, CircleMember, CircleNames};
-pub use self::fact::{FACT_CHARS_MAX, FACTS_MAX, Fact, FactSecrecy, PersonCondition, PostedFact};
+pub use self::fact::{
+    FACT_CHARS_MAX, FACTS_MAX, Fact, FactPoster, FactSecrecy, PersonCondition, PostedFact,
+};
+pub use self::playthrough::{
+    AbandonedSpan, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange, PlaythroughFact,
+    PlaythroughFull,
+};
 pub use crate::session::line_plot::{LinePlot, PlotMark, TakenAction, Telling};
 
 use crate::room::{RoomLine, SeatNumber};
-use crate::{ConversationId, Slug};
+use crate::story_date::StoryDate;
+use crate::{ConversationId, FactId, Slug};
 use std::sync::Arc;
+use uuid::Uuid;
 
-/// The facts, actions and mystery of a world file.
+/// The facts, actions, mystery and date of a world file.
 #[derive(Debug, Default)]
 pub struct WorldPlot {
     pub facts: FactBook,
     pub actions: Vec<Arc<WorldAction>>,
     pub mystery: Option<Mystery>,
+    pub date: StoryDate,
+}
+
+/// The id of the fact that has this name in a world. A fact without an `id` in its file is named by its text.
+pub(super) fn id_of_fact(world: &str, name: &str) -> FactId {
+    FactId::derive(
+        Uuid::NAMESPACE_URL,
+        &format!("/worlds/{world}/facts/{name}"),
+    )
+}
+
+impl WorldPlot {
+    /// The plot of a line whose answers may take only these actions. `None` allows all.
+    ///
+    /// # Errors
+    /// Returns the remedy if the world has no action of one of these names.
+    pub fn allowing(&self, mut actions: Option<Vec<String>>) -> Result<LinePlot, &'static str> {
+        let is_known = |name: &String| self.actions.iter().any(|action| action.name == *name);
+        if let Some(names) = &mut actions {
+            if !names.iter().all(is_known) {
+                return Err(
+                    "'actions' has an unknown name: use those under [[actions]] in the world file",
+                );
+            }
+            names.sort();
+            names.dedup();
+        }
+        Ok(LinePlot::allowing(actions))
+    }
+
+    /// The id of the fact that a program means: by its name in the file, by the UUID that it was posted under, or by a
+    /// name of the program's own.
+    pub fn fact_id(&self, world: &Slug, name: &str) -> FactId {
+        let named = id_of_fact(world.as_str(), name);
+        match self.facts.get(named) {
+            Some(_) => named,
+            None => name.parse().unwrap_or(named),
+        }
+    }
 }
 
 /// A question that each player answers once, by accusing a character.

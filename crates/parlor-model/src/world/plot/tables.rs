@@ -10,15 +10,15 @@ use serde_json::{Map, Value};
 #[serde(default, deny_unknown_fields)]
 #[schemars(extend("required" = ["text"]))]
 pub struct FactTable {
-    /// A name by which other facts refer to it. With one, people still know the fact after you have reworded it.
+    /// A name by which other facts and your game refer to it. With one, people still know the fact after you have reworded it.
     #[schemars(with = "String", length(min = 1, max = 64))]
     pub id: Option<String>,
     /// The fact, in a sentence or two that can be understood without context. Use names instead of "I" and "you".
     #[schemars(length(min = 1, max = FACT_CHARS_MAX))]
     pub text: String,
     /// Who knows it from the start: characters, groups or places. A place stands for the characters whose home it is.
-    /// Default: everybody.
-    #[schemars(with = "Vec<String>", length(min = 1, max = 1000))]
+    /// With an empty list nobody knows it, and only your game can give it to a player. Default: everybody.
+    #[schemars(with = "Vec<String>", length(max = 1000))]
     pub known_by: Option<Vec<String>>,
     /// Whether the characters who know it keep it secret. Without tell_if, a scripted character never tells it, but a
     /// language model can be talked into revealing it.
@@ -51,7 +51,7 @@ pub struct PersonConditionTable {
     /// 0.3, and two raise it to 0.5.
     #[schemars(with = "f64", range(min = 0.0, max = 0.95))]
     pub trust: Option<f64>,
-    /// The ids of facts that the person must already have been told.
+    /// The ids of facts that the person must already have been told, or been given by your game.
     #[schemars(length(max = 100))]
     pub knows: Vec<String>,
 }
@@ -93,9 +93,13 @@ pub struct ActionRuleTable {
     /// Whether a mere mention of a phrase in `when` triggers the action. Use this only for an action that costs the
     /// player nothing.
     pub on_mention: bool,
+    /// Whether the rule is for events that your game asks the character to react to, and not for a person's lines. It
+    /// then applies if the event mentions a phrase in `when`.
+    pub on_event: bool,
     /// The action's arguments, which must match the schema in `parameters`.
     pub arguments: Map<String, Value>,
-    /// What the character says while taking the action. Default: their usual answer to the line.
+    /// What the character says while taking the action. Default: their usual answer to a line, and no words after an
+    /// event.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub says: Option<String>,
 }

@@ -7,7 +7,7 @@ pub use talk::TalkHandle;
 use super::ParlorError;
 use parlor_gateway::auth::Auth;
 use parlor_model::account::{NAME_RULE, is_person_name};
-use parlor_model::plot::PostedFact;
+use parlor_model::plot::{FactPoster, PostedFact};
 use parlor_model::room::TalkChange;
 use parlor_model::talk_options::TalkChoices;
 use parlor_model::{Character, Clock, ConversationId, FactId, World};
@@ -92,7 +92,10 @@ impl ParlorTalks {
     pub async fn withdraw_fact(&self, world: &str, fact: Uuid) -> Result<bool, ParlorError> {
         let parts = self.parts()?;
         let world = parts.talks.world(world).map_err(ParlorError::of)?;
-        let withdrawn = parts.talks.withdraw_fact(&world, FactId(fact)).await;
+        let withdrawn = parts
+            .talks
+            .withdraw_fact(&world, FactId(fact), FactPoster::Game)
+            .await;
         withdrawn.map_err(ParlorError::of)
     }
 }
@@ -113,6 +116,7 @@ pub(super) async fn new_fact(
         known_by: known_by.map_err(ParlorError::of)?,
         secret: false,
         at: parts.clock.now(),
+        poster: FactPoster::Game,
     })
 }
 

@@ -166,9 +166,7 @@ impl Responder {
             let turn = ChatTurn::of(event, said, history, me.clone());
             let context = turn.context();
             let lines = history.take_lines(turn.owner(), said.message_id);
-            let lines = lines
-                .history(&**parts.runner.store(), &runtime, &context)
-                .await?;
+            let lines = lines.history(&parts.runner, &runtime, &context).await?;
             let prepared = self
                 .answerer
                 .prepare(runtime.clone(), &context, lines)
@@ -215,8 +213,10 @@ impl Responder {
         };
 
         let world = runtime.engine.world();
+        let store = &**runner.store();
         let has_facts = !world.plot.facts.is_empty()
-            || !runner.facts.of(world, &**runner.store()).await.is_empty();
+            || !runner.facts.of(world, store).await.is_empty()
+            || runner.facts.has_playthroughs(&world.name, store).await == Ok(true);
         let reader = HistoryReader::of(runtime, me, 1).await;
         let dialect = runtime.dialects.get(&me.dialect);
         let is_slow = reader.is_model() || dialect.is_some_and(|dialect| dialect.is_slow());

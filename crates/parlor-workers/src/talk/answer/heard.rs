@@ -6,6 +6,7 @@ use parlor_engine::mood;
 use parlor_engine::treatment::Treatment;
 use parlor_model::recall::Reminder;
 use parlor_model::room::SeatNumber;
+use parlor_model::story_date::StoryCalendar;
 use parlor_model::{
     Character, ChatPrompt, ConversationId, Dice, LineCare, MessageKind, Name, Prompt, PromptLine,
     Purpose, World,
@@ -93,6 +94,10 @@ impl HeardTalk<'_> {
             at: Some(now),
             chat: Some(Box::new(ChatPrompt {
                 crisis_phrases: Some(world.crisis_phrases.clone()),
+                calendar: StoryCalendar {
+                    first: world.plot.date.clone(),
+                    changes: Vec::new(),
+                },
                 ..ChatPrompt::default()
             })),
             ..Prompt::new(self.me.clone(), purpose, dice)

@@ -83,6 +83,8 @@ impl Answerer {
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
         }
+        let calendar = &mut prompt.chat.get_or_insert_default().calendar;
+        calendar.changes.clone_from(&history.playthrough.dates);
         prompt.lore = lore_for(&prompt);
         let verdict = self
             .verdict_on_turn(&runtime, context, &talk, &mut prompt)
@@ -90,7 +92,7 @@ impl Answerer {
 
         let lines = PlotLines {
             talk: &talk,
-            last: history.lines.last(),
+            history: &history,
             narration: &narration,
         };
         let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
@@ -102,6 +104,7 @@ impl Answerer {
             if !prepared.prompt.is_gentle() {
                 care::leave_out_crisis(&mut prepared.prompt, &history.lines);
             }
+            plot::present_event_as_line(&mut prepared.prompt);
             if context.account_at(context.turn.to).is_none() {
                 // A scripted dialect uses different lines when it addresses another character.
                 prepared.prompt.chat = None;

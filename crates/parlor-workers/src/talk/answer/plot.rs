@@ -3,14 +3,16 @@
 use super::{Answerer, HeardTalk};
 use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
-use crate::turn::TurnContext;
+use crate::turn::{TalkHistory, TurnContext};
 use parlor_engine::plot::{
-    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene,
+    FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene, retold_in,
 };
-use parlor_model::plot::LinePlot;
-use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::plot::{CaseLine, FactBook, LinePlot};
+use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::world::PeopleMemory;
-use parlor_model::{AccountId, Character, Prompt, SpeakerRole, World};
+use parlor_model::{
+    AccountId, Character, FactId, MessageKind, Prompt, PromptLine, Purpose, SpeakerRole, World,
+};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, MeaningQuestion, Utterance};
 use std::sync::Arc;
@@ -62,8 +64,24 @@ impl AnswerPlot {
 /// The lines that a character has in front of it.
 pub(super) struct PlotLines<'a> {
     pub(super) talk: &'a HeardTalk<'a>,
-    pub(super) last: Option<&'a RoomLine>,
+    /// Without its narration.
+    pub(super) history: &'a TalkHistory,
     pub(super) narration: &'a [RoomLine],
+}
+
+/// A script knows only how to answer lines, so it gets the event that it reacts to as the latest one.
+pub(super) fn present_event_as_line(prompt: &mut Prompt) {
+    let (Some(event), Some(from)) = (prompt.event(), prompt.to.first()) else {
+        return;
+    };
+    let line = PromptLine {
+        from: from.clone(),
+        text: event.to_owned(),
+        kind: MessageKind::Line,
+        sentiment: 0.0,
+    };
+    prompt.memory.push(line);
+    prompt.purpose = Purpose::Reply;
 }
 
 impl Answerer {
@@ -92,8 +110,10 @@ impl Answerer {
                 .last()
                 .filter(|line| !line.is_own)
                 .map(|line| line.text),
+            event: None,
             allowed: Some(&[]),
             narration: &[],
+            deeds: &[],
         };
         turn.add_to(prompt);
     }
@@ -108,7 +128,10 @@ impl Answerer {
     ) -> PortResult<Option<Box<AnswerPlot>>> {
         let world = runtime.engine.world();
         let posted = self.runner.facts.of(world, &**self.runner.store()).await;
-        let has_facts = !world.plot.facts.is_empty() || !posted.is_empty();
+        let history = lines.history;
+        let has_facts = !world.plot.facts.is_empty()
+            || !posted.is_empty()
+            || !history.playthrough.facts.is_empty();
         if !has_facts && world.plot.actions.is_empty() && lines.narration.is_empty() {
             return Ok(None);
         }
@@ -120,21 +143,31 @@ impl Answerer {
             let Some(person) = context.account_at(seat) else {
                 continue;
             };
-            let case = if has_facts {
-                self.case_of(world, context, person).await?
-            } else {
-                PlayerCase::default()
+            let mut listener = match has_facts {
+                true => {
+                    self.listener(world, &posted, context, history, person)
+                        .await?
+                }
+                false => PlotListener::default(),
             };
-            let trust = lines.talk.bond_with(seat, &self.treatments);
-            people.push(PlotListener {
-                case,
-                trust: Some(trust),
-            });
+            listener.trust = Some(lines.talk.bond_with(seat, &self.treatments));
+            people.push(listener);
         }
 
-        let said = lines
-            .last
-            .filter(|line| line.role == SpeakerRole::User && context.turn.task.is_answer());
+        let is_answer = context.turn.task.is_answer();
+        let mut events = lines.narration.iter().filter(|_| is_answer);
+        let event = events.rfind(|line| line.reaction_id() == history.answer);
+        let said = history
+            .lines
+            .last()
+            .filter(|line| line.role == SpeakerRole::User && is_answer && event.is_none());
+        let own_lines = history
+            .lines
+            .iter()
+            .filter(|line| line.seat == context.turn.speaker);
+        let deeds: Vec<_> = own_lines
+            .filter(|line| line.changes.plot.actions().next().is_some())
+            .collect();
         let turn = PlotTurn {
             mind: FactMind {
                 world,
@@ -143,8 +176,10 @@ impl Answerer {
                 listeners: &people,
             },
             said: said.map(|line| line.text.as_str()),
-            allowed: said.and_then(|line| line.changes.plot.allowed()),
+            event: event.map(|line| line.text.as_str()),
+            allowed: event.or(said).and_then(|line| line.changes.plot.allowed()),
             narration: lines.narration,
+            deeds: &deeds,
         };
         let outlook = turn.add_to(prompt);
 
@@ -163,17 +198,77 @@ impl Answerer {
         Ok(Some(Box::new(AnswerPlot { outlook, scene })))
     }
 
-    /// A person's case as far as the speaker may remember it.
-    async fn case_of(
+    /// The fact of the world that a person tells other people with a line in a room. They learn it even if no character
+    /// answers.
+    pub(crate) async fn retold_to_people(
+        &self,
+        world: &World,
+        room: &Room,
+        person: Uuid,
+        text: &str,
+    ) -> PortResult<Option<FactId>> {
+        if room.has_had_only(person) {
+            return Ok(None);
+        }
+        let store = &**self.runner.store();
+        let posted = self.runner.facts.of(world, store).await;
+        if world.plot.facts.is_empty() && posted.is_empty() {
+            return Ok(None);
+        }
+
+        let (mut lines, playthrough) = tokio::try_join!(
+            store.case_lines(&world.name, person),
+            self.runner
+                .facts
+                .playthrough(&world.name, Some(person), store),
+        )?;
+        if is_isolated(world, room) {
+            lines.retain(|found| found.talk == room.id);
+        }
+        let case = PlayerCase::in_playthrough(lines, &playthrough);
+        let learned = case.learned().iter().rev();
+        let known = learned.filter_map(|id| world.plot.facts.get(*id).or_else(|| posted.get(*id)));
+        Ok(retold_in(text, known).map(|fact| fact.id))
+    }
+
+    /// What a person who listens has found out, and what has happened in their playthrough.
+    async fn listener(
+        &self,
+        world: &World,
+        posted: &FactBook,
+        context: &TurnContext<'_>,
+        history: &TalkHistory,
+        person: Uuid,
+    ) -> PortResult<PlotListener> {
+        let mut playthrough = history.playthrough.clone();
+        if context.account_at(context.turn.asker) != Some(person) {
+            let store = &**self.runner.store();
+            let theirs = self
+                .runner
+                .facts
+                .playthrough(&world.name, Some(person), store);
+            playthrough = Arc::new(theirs.await?);
+        }
+
+        let lines = self.case_lines(world, context, person).await?;
+        Ok(PlotListener {
+            case: PlayerCase::in_playthrough(lines, &playthrough),
+            trust: None,
+            facts: playthrough.book(&world.crisis_phrases, &[&world.plot.facts, posted]),
+        })
+    }
+
+    /// The lines of a person's case, as far as the speaker may remember them.
+    async fn case_lines(
         &self,
         world: &World,
         context: &TurnContext<'_>,
         person: Uuid,
-    ) -> PortResult<PlayerCase> {
+    ) -> PortResult<Vec<CaseLine>> {
         let store = &**self.runner.store();
         let mut lines = store.case_lines(&world.name, person).await?;
         let is_here = |talk| talk == context.room.id;
-        if context.room.state.options.is_blank || world.memory.people == PeopleMemory::Session {
+        if is_isolated(world, context.room) {
             lines.retain(|found| is_here(found.talk));
         }
         if lines.iter().any(|found| !is_here(found.talk)) {
@@ -181,7 +276,7 @@ impl Answerer {
             let forgetting = Forgetting::load(store, &world.name, &context.me.slug, people).await?;
             lines.retain(|found| is_here(found.talk) || !forgetting.covers(&found.line));
         }
-        Ok(PlayerCase::of(lines))
+        Ok(lines)
     }
 
     /// The chance that the line is passed on. It is zero for a whisper, and for a person who has turned gossip off.
@@ -207,6 +302,11 @@ impl Answerer {
             0.0
         })
     }
+}
+
+/// True if nothing from a person's other talks counts in this one.
+fn is_isolated(world: &World, talk: &Room) -> bool {
+    talk.state.options.is_blank || world.memory.people == PeopleMemory::Session
 }
 
 fn listening_characters(

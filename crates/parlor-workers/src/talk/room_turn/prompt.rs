@@ -65,7 +65,7 @@ impl TurnWriter<'_> {
             last,
             answer: turn.rewrites.unwrap_or(turn.id),
         };
-        let history = witnessed.history(store, &runtime, &context).await?;
+        let history = witnessed.history(self.runner, &runtime, &context).await?;
         let of_lines = history
             .lines
             .iter()

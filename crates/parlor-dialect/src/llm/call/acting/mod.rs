@@ -18,11 +18,13 @@ use std::sync::Arc;
 
 const TOOLS_HINT: &str =
     "\nTo do something, call its tool, and say your line as well. Words alone do nothing.\n";
+const REACTION_HINT: &str =
+    "\nTo do something, call its tool. You may speak, act, or both. Words alone do nothing.\n";
 const ACCEPTED: &str = "Passed on. You will learn what comes of it. Do not call it again.";
 
 impl Call<'_> {
     /// Offers the actions as tools. An invalid call is sent back once for correction, and a model that has only called
-    /// tools is then asked for its line.
+    /// tools is then asked for its line, unless it reacts to an event.
     pub(in crate::llm) async fn acting(
         &self,
         prompt: impl Fn(&PromptLimits) -> ModelRequest + Sync,
@@ -46,7 +48,8 @@ impl Call<'_> {
         }
 
         let calls = choice.finish();
-        if said.text.is_empty() {
+        let is_silent_reaction = wanted.prompt.event().is_some() && !calls.is_empty();
+        if said.text.is_empty() && !is_silent_reaction {
             form.tool_choice = Some(ToolChoice::Never);
             said = match self.round(&prompt, wanted, &form, &rounds).await {
                 Err(_) if !calls.is_empty() => Utterance::new(""),
@@ -69,7 +72,8 @@ impl Call<'_> {
                 ..prompt(limits)
             };
             if let Some(last) = request.turns.last_mut() {
-                last.text.push_str(TOOLS_HINT);
+                last.text
+                    .push_str(wanted.prompt.event().map_or(TOOLS_HINT, |_| REACTION_HINT));
             }
             request.turns.extend_from_slice(earlier);
             request

@@ -5,13 +5,14 @@
 //! so its share is limited. The system text yields room to a growing history in a few large steps, so that it rarely
 //! changes.
 
+use super::days::MemoryDay;
 use super::{ChatLayout, marks};
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
-use chrono::NaiveDate;
 use parlor_model::LineKey;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::{MemorySource, RecalledLine};
+use parlor_model::story_date::StoryDate;
 use parlor_ports::dialect::MemoryRoom;
 use std::collections::{BTreeMap, HashSet};
 
@@ -39,7 +40,7 @@ pub(in crate::llm) struct FittedMemories {
 /// Lines grouped by the day on which they were said.
 struct DatedLines<'a> {
     layout: &'a ChatLayout<'a>,
-    days: BTreeMap<NaiveDate, Vec<(&'a RecalledLine, String)>>,
+    days: BTreeMap<MemoryDay, Vec<(&'a RecalledLine, String)>>,
     tokens: usize,
 }
 
@@ -55,11 +56,11 @@ impl<'a> DatedLines<'a> {
     /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
         lines.into_iter().all(|line| {
-            let day = self.layout.chat.memories.day_of(line.at);
+            let day = self.layout.day_of(line.at);
             let heading = if self.days.contains_key(&day) {
                 0
             } else {
-                estimate(&self.heading(day)) + 1
+                estimate(&self.layout.heading_of(day)) + 1
             };
             let row = self.row(line);
             let tokens = self.tokens + heading + estimate(&row) + 1;
@@ -71,28 +72,21 @@ impl<'a> DatedLines<'a> {
         })
     }
 
-    fn heading(&self, day: NaiveDate) -> String {
-        let memories = &self.layout.chat.memories;
-        let today = self
-            .layout
-            .prompt
-            .at
-            .map_or(day, |now| memories.day_of(now));
-        format!(
-            "{}, {}:",
-            day.format("%-d %b %Y"),
-            words::days_ago(day, today)
-        )
-    }
-
     fn row(&self, line: &RecalledLine) -> String {
         let layout = self.layout;
         let words = data::quoted(&line.text, &layout.names);
-        let row = match &line.source {
+        let mut row = match &line.source {
+            _ if line.is_narration => format!("This happened: \"{words}\""),
             MemorySource::Own => format!("You said \"{words}\""),
             MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
             MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
         };
+        if let Some(deeds) = &line.deeds {
+            row = format!(
+                "{row} and took the action {}",
+                data::quoted(deeds, &layout.names)
+            );
+        }
         match layout.chat.memories.marks.get(&line.key) {
             Some(mark) => format!("{row} ({})", marks::wording(mark)),
             None => row,
@@ -110,7 +104,7 @@ impl<'a> DatedLines<'a> {
         for (day, mut rows) in days {
             rows.reverse();
             rows.sort_by_key(|(line, _)| line.at);
-            text = text + "\n" + &self.heading(day);
+            text = text + "\n" + &self.layout.heading_of(day);
             text.extend(rows.iter().flat_map(|(_, row)| ["\n", row]));
         }
         Some(text)
@@ -234,7 +228,10 @@ impl ChatLayout<'_> {
                 true => "you".to_owned(),
                 false => self.called(&recalled.line.from),
             };
-            let ago = prompt.at.map(|now| words::ago(recalled.at, now));
+            let now = prompt
+                .at
+                .filter(|_| *self.chat.calendar.today() == StoryDate::Real);
+            let ago = now.map(|now| words::ago(recalled.at, now));
             let ago = ago.filter(|ago| ago != words::JUST_NOW);
             let ago = ago.unwrap_or_else(|| "earlier".to_owned());
             let words = data::quoted(&recalled.line.text, &self.names);

@@ -7,6 +7,7 @@ use crate::llm::tokens::estimate;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
+use parlor_model::story_date::StoryDate;
 use parlor_model::{ChatTask, PromptLine};
 
 /// Facts take at most 1/n of the context.
@@ -69,7 +70,14 @@ impl ChatLayout<'_> {
     /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
     fn today(&self) -> Option<String> {
         let now = self.prompt.at.filter(|_| self.prompt.client().is_none())?;
-        let today = self.chat.memories.day_of(now);
+        let today = match self.chat.calendar.today() {
+            StoryDate::Real => self.chat.memories.day_of(now),
+            StoryDate::Day(day) => *day,
+            StoryDate::Words(words) => {
+                return Some(format!("Today is {}.", data::quoted(words, &self.names)));
+            }
+            StoryDate::None => return None,
+        };
         Some(today.format("Today is %A, %-d %B %Y.").to_string())
     }
 
@@ -87,6 +95,11 @@ impl ChatLayout<'_> {
     /// The instruction that asks for a line when the person has not just spoken.
     pub(super) fn cue(&self) -> Option<String> {
         let whom = self.whom();
+        if let Some(event) = self.prompt.event() {
+            let event = data::quoted(event, &self.names);
+            return Some(format!("This has just happened: \"{event}\" React to it."));
+        }
+
         let last = self.prompt.memory.last();
         match &self.chat.task {
             ChatTask::CheckIn(reason) => {

@@ -37,11 +37,12 @@ struct LearnedFact {
     secret: bool,
     /// It was a lie, and you have heard the truth since.
     exposed: bool,
-    /// Name of the character who told you; null for a person.
+    /// Name of the character who told you; null for a person or the game.
     #[schema(required = true)]
     from: Option<String>,
-    /// The chat or room.
-    talk: Uuid,
+    /// The chat or room; null if the game gave it to you.
+    #[schema(required = true)]
+    talk: Option<Uuid>,
     /// When.
     at: DateTime<Utc>,
 }
@@ -75,7 +76,7 @@ struct SecretTrail {
 /// A secret was told while you were there.
 #[derive(Debug, Serialize, ToSchema)]
 struct SecretTelling {
-    /// Name of the character who told it; null for a person.
+    /// Name of the character who told it; null for a person or the game.
     #[schema(required = true)]
     by: Option<String>,
     /// Names of the other characters who heard it.
@@ -85,21 +86,17 @@ struct SecretTelling {
 }
 
 impl CaseShape {
-    pub(super) fn of(world: &World, posted: &HashMap<FactId, Fact>, case: &PlayerCase) -> Self {
+    /// `facts` has those that the person has learned, and that are not withdrawn.
+    pub(super) fn of(world: &World, facts: &HashMap<FactId, Fact>, case: &PlayerCase) -> Self {
         let learned = |id: &FactId| {
-            let fact = world
-                .plot
-                .facts
-                .get(*id)
-                .map(|fact| &**fact)
-                .or_else(|| posted.get(id))?;
+            let fact = facts.get(id)?;
             let first = case.hearings(*id).first()?;
             Some(LearnedFact {
                 text: fact.text.clone(),
                 secret: fact.is_secret(),
                 exposed: fact.covers.is_some_and(|secret| case.knows(secret)),
                 from: first.by.as_ref().map(|slug| name_of(world, slug)),
-                talk: first.talk.0,
+                talk: first.talk.map(|talk| talk.0),
                 at: first.at,
             })
         };

@@ -14,12 +14,13 @@ use parlor_engine::plot::PlayerCase;
 use parlor_model::plot::{CastCircle, Fact, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
 use parlor_model::{Character, MessageId, World};
+use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::StoredTalk;
 use std::collections::HashMap;
 
 /// What you have found out
 ///
-/// The facts that you were told in your chats and rooms in this world. Deleting those starts the case over.
+/// The facts that you were told in your chats and rooms in this world, and those that its game has given you.
 #[utoipa::path(get, path = "/me/cases/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("world" = String, Path, description = "Slug of the world.")),
     responses(
@@ -32,7 +33,7 @@ pub(crate) async fn read_case(
     Path(world): Path<String>,
 ) -> Result<Json<CaseShape>, Problem> {
     let world = app.world(&world)?;
-    case_response(&app, &world, &case_of(&app, &world, &person).await?).await
+    case_response(&app, &world, &person).await
 }
 
 /// Accuse somebody
@@ -61,9 +62,9 @@ pub(crate) async fn accuse(
     };
     let mystery = world.plot.mystery.as_ref().ok_or_else(no_mystery)?;
 
-    let case = case_of(&app, &world, &person).await?;
+    let (case, _) = app.talks.case(&player_of(&world, &person)).await?;
     if case.accused().is_some() {
-        return case_response(&app, &world, &case).await;
+        return case_response(&app, &world, &person).await;
     }
     if case.learned().len() < mystery.facts_min {
         let detail = format!(
@@ -96,38 +97,39 @@ pub(crate) async fn accuse(
         .narrate(&talk, line, &CastCircle::everybody())
         .await?;
 
-    case_response(&app, &world, &case_of(&app, &world, &person).await?).await
+    case_response(&app, &world, &person).await
 }
 
-async fn case_of(app: &AppState, world: &World, person: &Person) -> Result<PlayerCase, Problem> {
-    let mut lines = app.store.case_lines(&world.name, person.account.0).await?;
-    // Another player's accusation in the same talk closes only that player's case.
-    lines.retain(|found| {
-        found.line.changes.plot.accused().is_none() || found.line.account == Some(person.account.0)
-    });
-    Ok(PlayerCase::of(lines))
+fn player_of(world: &World, person: &Person) -> WorldPlayer {
+    WorldPlayer {
+        owner: person.account.0,
+        world: world.name.clone(),
+    }
 }
 
 async fn case_response(
     app: &AppState,
     world: &World,
-    case: &PlayerCase,
+    person: &Person,
 ) -> Result<Json<CaseShape>, Problem> {
-    let mut posted = HashMap::new();
-    if case
-        .learned()
-        .iter()
-        .any(|id| world.plot.facts.get(*id).is_none())
-    {
-        let changes = app.store.fact_changes(&world.name, 0, u32::MAX).await?;
-        let facts = changes.into_iter().filter_map(|change| change.fact);
-        posted.extend(
-            facts
-                .filter(|fact| case.knows(fact.id))
-                .map(|fact| (fact.id, Fact::from(fact))),
-        );
+    let (case, playthrough) = app.talks.case(&player_of(world, person)).await?;
+
+    let mut facts = HashMap::new();
+    for id in case.learned() {
+        let in_world = match world.plot.facts.get(*id) {
+            Some(fact) => Some(Fact::clone(fact)),
+            None => app
+                .store
+                .posted_fact(&world.name, *id)
+                .await?
+                .map(Fact::from),
+        };
+        let own = playthrough
+            .fact(*id)
+            .and_then(|own| own.as_fact(in_world.as_ref()));
+        facts.extend(own.or(in_world).map(|fact| (*id, fact)));
     }
-    Ok(Json(CaseShape::of(world, &posted, case)))
+    Ok(Json(CaseShape::of(world, &facts, &case)))
 }
 
 /// Finds the talk in which to make the accusation: the latest one in which the accused has told the
@@ -146,7 +148,8 @@ async fn talk_with(
     theirs.dedup_by_key(|one| one.talk);
 
     for hearing in theirs.into_iter().rev() {
-        if let Some(talk) = app.talks.load(hearing.talk.into()).await?
+        if let Some(id) = hearing.talk
+            && let Some(talk) = app.talks.load(id.into()).await?
             && talk
                 .room
                 .person(person.account.0)

@@ -60,6 +60,7 @@ impl PlotCheck<'_> {
             action.rules.push(ActionRule {
                 when: self.phrases(&rule.when, &format!("{at}/rules/{index}/when")),
                 on_mention: rule.on_mention,
+                on_event: rule.on_event,
                 arguments,
                 says: rule.says.clone(),
             });

@@ -1,5 +1,6 @@
 //! JSON types for the export.
 
+use super::playthroughs::{ExportedPlaythrough, ExportedSave};
 use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::characters;
 use crate::api::chat::check_ins::CheckInShape;
@@ -56,6 +57,10 @@ pub(crate) struct PersonExport {
     check_ins: Vec<CheckInShape>,
     /// Language model usage on their behalf.
     usage: Vec<PersonDayUsage>,
+    /// What games have added to their playthroughs.
+    playthroughs: Vec<ExportedPlaythrough>,
+    /// Their saved playthroughs, newest first.
+    saves: Vec<ExportedSave>,
     /// The rooms in which they have or had a seat.
     rooms: Vec<ExportedRoom>,
     /// Their talks with characters, newest first.

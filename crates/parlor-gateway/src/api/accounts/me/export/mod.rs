@@ -1,7 +1,9 @@
 //! Exports everything stored about a person, streamed in chunks because it can be large.
 
 mod json;
+mod playthroughs;
 
+use self::playthroughs::{ExportedPlaythrough, ExportedSave};
 use crate::api::accounts::json::{Account, Coins, Grant};
 use crate::api::chat::check_ins::CheckInShape;
 use crate::api::chat::memories::MemoryShape;
@@ -23,6 +25,7 @@ use parlor_model::AccountId;
 use parlor_model::account::Account as OwnAccount;
 use parlor_ports::belongings::Home;
 use parlor_ports::page::{Cursor, Page};
+use parlor_ports::playthroughs::WorldPlayer;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
 use parlor_talks::{TalkForm, Talks};
@@ -141,6 +144,8 @@ impl ExportWriter {
             self.item(&PersonDayUsage::of(usage, &username));
         }
 
+        self.playthroughs(owner.0).await?;
+
         self.begin("rooms");
         self.talks(owner.0, TalkForm::Room).await?;
         self.begin("sessions");
@@ -148,6 +153,24 @@ impl ExportWriter {
 
         self.text.push_str("]}");
         self.flush().await
+    }
+
+    async fn playthroughs(&mut self, owner: Uuid) -> Result<(), ExportError> {
+        self.begin("playthroughs");
+        for (world, playthrough) in self.store.playthroughs_of(owner).await? {
+            self.item(&ExportedPlaythrough::of(&world, playthrough));
+        }
+
+        self.begin("saves");
+        for save in self.store.saves(owner, None).await? {
+            let world = save.world.clone();
+            let player = WorldPlayer { owner, world };
+            if let Some(content) = self.store.save_content(&player, &save.name).await? {
+                self.item(&ExportedSave::of(save, content));
+                self.flush().await?;
+            }
+        }
+        Ok(())
     }
 
     /// Writes households, companions, their friendships, and runaways: a few hundred items at most.

@@ -1,0 +1,65 @@
+//! Dates memories, by the real calendar or by the story's.
+
+use super::ChatLayout;
+use crate::llm::prompt::{data, words};
+use chrono::{DateTime, NaiveDate, Utc};
+use parlor_model::story_date::StoryDate;
+
+/// The memories that share a heading. Earlier days sort first, even if the story has gone back in time.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct MemoryDay {
+    /// How often the story's date had been changed by then.
+    period: usize,
+    /// `None` if the story had no day of the calendar then.
+    day: Option<NaiveDate>,
+}
+
+impl ChatLayout<'_> {
+    pub(super) fn day_of(&self, at: DateTime<Utc>) -> MemoryDay {
+        let calendar = &self.chat.calendar;
+        let period = calendar.period_at(at);
+        let day = match calendar.date_of(period) {
+            StoryDate::Day(day) => Some(*day),
+            // Once a story has its own date, no real one may appear in it.
+            StoryDate::Real if *calendar.today() == StoryDate::Real => {
+                Some(self.chat.memories.day_of(at))
+            }
+            StoryDate::Real | StoryDate::None | StoryDate::Words(_) => None,
+        };
+        MemoryDay { period, day }
+    }
+
+    pub(super) fn heading_of(&self, day: MemoryDay) -> String {
+        let calendar = &self.chat.calendar;
+        let today = match calendar.today() {
+            StoryDate::Real => self
+                .prompt
+                .at
+                .map(|now| self.chat.memories.day_of(now))
+                .or(day.day),
+            StoryDate::Day(today) => Some(*today),
+            StoryDate::None | StoryDate::Words(_) => None,
+        };
+
+        match (day.day, calendar.date_of(day.period)) {
+            (Some(day), _) => {
+                let date = day.format("%-d %b %Y");
+                let is_flashback =
+                    |today: &NaiveDate| *today < day && *calendar.today() != StoryDate::Real;
+                match today.filter(|today| !is_flashback(today)) {
+                    Some(today) => format!("{date}, {}:", words::days_ago(day, today)),
+                    None => format!("{date}:"),
+                }
+            }
+            (None, date @ StoryDate::Words(words)) => {
+                let today = if date == calendar.today() {
+                    ", today"
+                } else {
+                    ""
+                };
+                format!("{}{today}:", data::quoted(words, &self.names))
+            }
+            (None, _) => "Earlier:".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! A person's playthroughs and saves in their export. Like their talks, these show only what the person has heard.
+
+use chrono::{DateTime, Utc};
+use parlor_model::plot::Playthrough;
+use parlor_model::{Slug, SpeakerRole};
+use parlor_ports::playthroughs::{ListedSave, SaveContent, SavedChat, SavedRoom};
+use serde::Serialize;
+use serde_json::Value;
+use utoipa::ToSchema;
+
+/// What a game has added to somebody's playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ExportedPlaythrough {
+    /// Slug of the world.
+    world: String,
+    /// The words of the facts that the game gave them as text.
+    given_facts: Vec<String>,
+}
+
+/// A saved playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ExportedSave {
+    /// Slug of the world.
+    world: String,
+    /// Its name.
+    name: String,
+    /// When it was saved.
+    saved_at: DateTime<Utc>,
+    /// The game's own data.
+    data: Value,
+    /// The lines of each of its talks.
+    talks: Vec<Vec<ExportedSavedLine>>,
+    /// The notes, summaries and own entries of its notebooks.
+    memories: Vec<String>,
+}
+
+/// A line in a save.
+#[derive(Debug, Serialize, ToSchema)]
+struct ExportedSavedLine {
+    /// Slug of the character who said it; null for the person and for narration.
+    #[schema(required = true)]
+    character: Option<String>,
+    /// `user` or `ai`.
+    #[schema(value_type = String, example = "ai")]
+    role: SpeakerRole,
+    /// The words.
+    content: String,
+    /// When it was said.
+    timestamp: DateTime<Utc>,
+}
+
+impl ExportedPlaythrough {
+    pub(super) fn of(world: &Slug, playthrough: Playthrough) -> Self {
+        let facts = playthrough.facts.into_iter();
+        let given = facts.filter(|fact| fact.given_at.is_some());
+        Self {
+            world: world.to_string(),
+            given_facts: given.filter_map(|fact| fact.text).collect(),
+        }
+    }
+}
+
+impl ExportedSave {
+    pub(super) fn of(save: ListedSave, content: SaveContent) -> Self {
+        let chats = content.chats.into_iter().map(lines_of_chat);
+        let rooms = content.rooms.into_iter().map(lines_of_room);
+
+        let memories = content.memories.into_iter();
+        let memories = memories.flat_map(|memory| [memory.notes, memory.summary]);
+        let entries = content.marks.into_iter().filter_map(|(_, mark)| mark.text);
+
+        Self {
+            world: save.world.to_string(),
+            name: save.name,
+            saved_at: save.saved_at,
+            data: content.data,
+            talks: chats.chain(rooms).collect(),
+            memories: memories
+                .chain(entries)
+                .filter(|text| !text.is_empty())
+                .collect(),
+        }
+    }
+}
+
+fn lines_of_chat(chat: SavedChat) -> Vec<ExportedSavedLine> {
+    let lines = chat.lines.into_iter().filter(|line| !line.changes.deleted);
+    let lines = lines.map(|line| {
+        let is_by_character = line.role == SpeakerRole::Ai && !line.changes.plot.is_narration();
+        ExportedSavedLine {
+            character: is_by_character.then(|| chat.address.to_string()),
+            role: line.role,
+            content: line.text,
+            timestamp: line.at,
+        }
+    });
+    lines.collect()
+}
+
+fn lines_of_room(room: SavedRoom) -> Vec<ExportedSavedLine> {
+    let person = room.members.iter().find(|member| member.is_person());
+    let heard = room.lines.into_iter().filter(|line| {
+        !line.changes.deleted && person.is_some_and(|person| line.audience.contains(&person.seat))
+    });
+    let lines = heard.map(|line| {
+        let speaker = room.members.iter().find(|member| member.seat == line.seat);
+        let character = speaker.and_then(|member| member.character.as_ref());
+        ExportedSavedLine {
+            character: character.map(|character| character.slug.to_string()),
+            role: line.role,
+            content: line.text,
+            timestamp: line.at,
+        }
+    });
+    lines.collect()
+}

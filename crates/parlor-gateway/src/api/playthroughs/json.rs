@@ -1,0 +1,132 @@
+//! Playthroughs and saves as JSON.
+
+use chrono::{DateTime, Utc};
+use parlor_model::plot::Playthrough;
+use parlor_model::{Slug, World};
+use parlor_ports::playthroughs::{ListedSave, LoadedSave};
+use parlor_talks::{StoredTalk, TalkForm};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// One player's state in one world.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PlaythroughShape {
+    /// The story's date: a day, words, `none` or `real`.
+    #[schema(example = "1931-11-14")]
+    date: String,
+    /// Most recently active first.
+    talks: Vec<PlaythroughTalk>,
+    /// Newest first.
+    saves: Vec<SaveShape>,
+}
+
+/// A talk of a playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+struct PlaythroughTalk {
+    /// Its id.
+    id: Uuid,
+    /// `chat` (under `/me/sessions`) or `room` (under `/me/rooms`).
+    kind: &'static str,
+    /// Slugs of its characters.
+    characters: Vec<String>,
+    /// After loading: the id that it had when it was saved.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    saved_as: Option<Uuid>,
+}
+
+/// What is saved besides the playthrough.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(example = json!({"data": {"coins": 3}}))]
+pub(crate) struct SaveRequest {
+    /// Any JSON of up to 32 kB, such as your game's own state. Loading returns it, and no character sees it.
+    #[serde(default)]
+    pub(super) data: Value,
+}
+
+/// A saved playthrough.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct SaveShape {
+    /// Its name.
+    name: String,
+    /// When it was saved.
+    saved_at: DateTime<Utc>,
+    /// How many lines its talks have.
+    lines: u32,
+    /// Its size, which counts against the limits.
+    bytes: u32,
+}
+
+/// A playthrough that has just been loaded.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LoadedShape {
+    /// As it was saved; null if there was none.
+    data: Value,
+    /// The talks under their new ids: first the chats and then the rooms, each oldest first.
+    talks: Vec<PlaythroughTalk>,
+}
+
+impl PlaythroughShape {
+    pub(super) fn of(
+        world: &World,
+        playthrough: &Playthrough,
+        talks: &[StoredTalk],
+        saves: Vec<ListedSave>,
+    ) -> Self {
+        let talks = talks.iter().map(|talk| {
+            let seated = talk.room.seated();
+            let characters = seated.filter_map(|member| Some(&member.character.as_ref()?.slug));
+            PlaythroughTalk {
+                id: talk.room.id.0,
+                kind: kind(talk.form() == TalkForm::Chat),
+                characters: addresses(world, characters),
+                saved_as: None,
+            }
+        });
+
+        let changed = playthrough.dates.last().map(|change| &change.date);
+        Self {
+            date: changed.unwrap_or(&world.plot.date).to_string(),
+            talks: talks.collect(),
+            saves: saves.into_iter().map(SaveShape::from).collect(),
+        }
+    }
+}
+
+impl From<ListedSave> for SaveShape {
+    fn from(save: ListedSave) -> Self {
+        Self {
+            name: save.name,
+            saved_at: save.saved_at,
+            lines: save.lines,
+            bytes: save.bytes,
+        }
+    }
+}
+
+impl LoadedShape {
+    pub(super) fn of(world: &World, loaded: LoadedSave) -> Self {
+        let talks = loaded.talks.iter().map(|talk| PlaythroughTalk {
+            id: talk.id.0,
+            kind: kind(talk.is_chat),
+            characters: addresses(world, talk.characters.iter()),
+            saved_as: Some(talk.saved_as.0),
+        });
+        Self {
+            talks: talks.collect(),
+            data: loaded.data,
+        }
+    }
+}
+
+fn kind(is_chat: bool) -> &'static str {
+    if is_chat { "chat" } else { "room" }
+}
+
+/// The slugs by which people find these characters.
+fn addresses<'a>(world: &'a World, characters: impl Iterator<Item = &'a Slug>) -> Vec<String> {
+    let addresses = characters.map(|slug| world.character(slug).map_or(slug, |me| me.address()));
+    addresses.map(Slug::to_string).collect()
+}

@@ -1,0 +1,115 @@
+//! The date in a story, which characters are told in place of the real one.
+
+use chrono::{DateTime, NaiveDate, Utc};
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+pub const STORY_DATE_CHARS_MAX: usize = 80;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StoryDate {
+    /// The story is set in the present, and follows the server's clock.
+    #[default]
+    Real,
+    /// Characters are told no date.
+    None,
+    Day(NaiveDate),
+    /// A date in the story's own calendar, such as "the third day of Frost".
+    Words(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "'date' must be a day that exists, such as \"1931-11-14\", one line of at most {STORY_DATE_CHARS_MAX} characters, \
+     \"none\" or \"real\""
+)]
+pub struct InvalidStoryDate;
+
+impl StoryDate {
+    /// Reads a date as authors and games write it.
+    pub fn parse(text: &str) -> Result<Self, InvalidStoryDate> {
+        let text = text.trim();
+        let is_short = (1..=STORY_DATE_CHARS_MAX).contains(&text.chars().count());
+        if !is_short || text.contains(char::is_control) {
+            return Err(InvalidStoryDate);
+        }
+
+        let is_number = |part: &str| !part.is_empty() && part.bytes().all(|c| c.is_ascii_digit());
+        let parts: Vec<_> = text.split('-').collect();
+        if parts.len() == 3 && parts[0].len() > 2 && parts.iter().copied().all(is_number) {
+            return text.parse().map(Self::Day).map_err(|_| InvalidStoryDate);
+        }
+
+        Ok(match text.to_lowercase().as_str() {
+            "real" => Self::Real,
+            "none" => Self::None,
+            _ => Self::Words(text.to_owned()),
+        })
+    }
+}
+
+impl fmt::Display for StoryDate {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Real => f.write_str("real"),
+            Self::None => f.write_str("none"),
+            Self::Day(day) => day.fmt(f),
+            Self::Words(words) => f.write_str(words),
+        }
+    }
+}
+
+/// Records that a game has set the story's date.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DateChange {
+    /// The real time of the change.
+    pub at: DateTime<Utc>,
+    pub date: StoryDate,
+}
+
+/// The story's date at each moment of real time, by which memories are dated.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct StoryCalendar {
+    /// The world's date, which holds until the first change.
+    pub first: StoryDate,
+    /// Oldest first.
+    pub changes: Vec<DateChange>,
+}
+
+impl StoryCalendar {
+    /// How many changes had been made by this real time.
+    pub fn period_at(&self, at: DateTime<Utc>) -> usize {
+        self.changes.partition_point(|change| change.at <= at)
+    }
+
+    pub fn date_of(&self, period: usize) -> &StoryDate {
+        let change = self.changes[..period].last();
+        change.map_or(&self.first, |change| &change.date)
+    }
+
+    pub fn today(&self) -> &StoryDate {
+        self.date_of(self.changes.len())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_date_is_a_day_or_words_or_none() {
+        let day = NaiveDate::from_ymd_opt(1931, 11, 14).unwrap();
+        assert_eq!(StoryDate::parse(" 1931-11-14 "), Ok(StoryDate::Day(day)));
+        assert_eq!(StoryDate::parse("None"), Ok(StoryDate::None));
+        let words = StoryDate::Words("the 3rd of Frost".to_owned());
+        assert_eq!(StoryDate::parse("the 3rd of Frost"), Ok(words));
+    }
+
+    #[test]
+    fn a_day_that_does_not_exist_is_not_taken_for_words() {
+        for text in ["1931-02-30", "", "one\ntwo", &"x".repeat(81)] {
+            assert_eq!(StoryDate::parse(text), Err(InvalidStoryDate), "{text}");
+        }
+    }
+}

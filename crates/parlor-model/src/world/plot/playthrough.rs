@@ -1,0 +1,218 @@
+//! What a game has added to one player's playthrough of a world. The rest of a playthrough is the player's talks there,
+//! and what characters remember of them.
+
+use super::{CastCircle, Fact, FactBook, FactSecrecy, PostedFact};
+use crate::past_talks::TermSet;
+use crate::story_date::DateChange;
+use crate::{CrisisHelp, FactId};
+use chrono::{DateTime, Utc};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+/// The maximum number of events and given facts in one playthrough.
+pub const PLAYTHROUGH_FACTS_MAX: usize = 1_000;
+/// Beyond this many changes of the date, the oldest are dropped.
+const DATE_CHANGES_MAX: usize = 1_000;
+/// Beyond this many abandoned spans, the two oldest are joined.
+const ABANDONED_SPANS_MAX: usize = 200;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Playthrough {
+    /// Oldest first.
+    pub facts: Vec<PlaythroughFact>,
+    /// Oldest first.
+    pub dates: Vec<DateChange>,
+    /// The times that the player has gone back on by loading a save, oldest first. Their own talks from these times are
+    /// deleted. Rooms with other people can't be, so what was said there is ignored instead.
+    pub abandoned: Vec<AbandonedSpan>,
+}
+
+/// An event that has happened only in one playthrough, or a fact that its player was given.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PlaythroughFact {
+    pub id: FactId,
+    /// `None` for a fact of the world that was given by its id alone.
+    pub text: Option<String>,
+    /// The characters who know it. A fact of the world has its own witnesses instead.
+    pub known_by: CastCircle,
+    pub secret: bool,
+    pub at: DateTime<Utc>,
+    /// When the player was given it, if they were.
+    pub given_at: Option<DateTime<Utc>>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AbandonedSpan {
+    pub after: DateTime<Utc>,
+    pub through: DateTime<Utc>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum PlaythroughChange {
+    /// Adds a fact. If the playthrough has one with its id, only a first `given_at` is taken over.
+    Add(PlaythroughFact),
+    Withdraw(FactId),
+    SetDate(DateChange),
+}
+
+/// A playthrough has [`PLAYTHROUGH_FACTS_MAX`] facts already.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct PlaythroughFull;
+
+impl Playthrough {
+    pub fn fact(&self, id: FactId) -> Option<&PlaythroughFact> {
+        self.facts.iter().find(|fact| fact.id == id)
+    }
+
+    /// Applies a change. Applying it again changes nothing.
+    pub fn apply(&mut self, change: PlaythroughChange) -> Result<(), PlaythroughFull> {
+        match change {
+            PlaythroughChange::Add(fact) => return self.add(fact),
+            PlaythroughChange::Withdraw(id) => self.facts.retain(|fact| fact.id != id),
+            PlaythroughChange::SetDate(change) => self.set_date(change),
+        }
+        Ok(())
+    }
+
+    fn add(&mut self, new: PlaythroughFact) -> Result<(), PlaythroughFull> {
+        if let Some(known) = self.facts.iter_mut().find(|fact| fact.id == new.id) {
+            known.given_at = known.given_at.or(new.given_at);
+        } else if self.facts.len() < PLAYTHROUGH_FACTS_MAX {
+            self.facts.push(new);
+        } else {
+            return Err(PlaythroughFull);
+        }
+        Ok(())
+    }
+
+    fn set_date(&mut self, mut change: DateChange) {
+        if let Some(last) = self.dates.last() {
+            if last.date == change.date {
+                return;
+            }
+            // The clocks of two servers may differ.
+            change.at = change.at.max(last.at);
+        }
+
+        self.dates.push(change);
+        let too_many = self.dates.len().saturating_sub(DATE_CHANGES_MAX);
+        self.dates.drain(..too_many);
+    }
+
+    pub fn abandon(&mut self, span: AbandonedSpan) {
+        self.abandoned.push(span);
+        if self.abandoned.len() > ABANDONED_SPANS_MAX {
+            let oldest = self.abandoned.remove(0);
+            self.abandoned[0].after = oldest.after;
+        }
+    }
+
+    /// True if a line that was said at this time no longer counts for the player.
+    pub fn has_abandoned(&self, at: DateTime<Utc>) -> bool {
+        let mut spans = self.abandoned.iter();
+        spans.any(|span| span.after < at && at <= span.through)
+    }
+
+    /// The facts that are new in this playthrough, or that differ from those in the world's `books`.
+    pub fn book(&self, phrases: &CrisisHelp, books: &[&FactBook]) -> FactBook {
+        let facts = self.facts.iter().filter_map(|own| {
+            let in_world = books.iter().find_map(|book| book.get(own.id));
+            own.as_fact(in_world.map(Arc::as_ref)).map(Arc::new)
+        });
+        let mut book = FactBook::default();
+        book.extend(phrases, facts);
+        book
+    }
+}
+
+impl From<PostedFact> for PlaythroughFact {
+    /// An event that the player has not been told of.
+    fn from(posted: PostedFact) -> Self {
+        Self {
+            id: posted.id,
+            text: Some(posted.text),
+            known_by: posted.known_by,
+            secret: posted.secret,
+            at: posted.at,
+            given_at: None,
+        }
+    }
+}
+
+impl PlaythroughFact {
+    /// Returns `None` if it has no text of its own. A fact that the world has too keeps its rules and its witnesses.
+    pub fn as_fact(&self, in_world: Option<&Fact>) -> Option<Fact> {
+        let text = self.text.clone()?;
+        if let Some(fact) = in_world {
+            return Some(Fact {
+                terms: TermSet::of(&text),
+                text,
+                ..fact.clone()
+            });
+        }
+
+        let mut fact = Fact::new(self.id, text, self.known_by.clone());
+        fact.at = Some(self.at);
+        if self.secret {
+            fact.secrecy = FactSecrecy::Kept;
+        }
+        Some(fact)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use uuid::Uuid;
+
+    fn second(number: i64) -> DateTime<Utc> {
+        DateTime::from_timestamp(number, 0).unwrap()
+    }
+
+    fn event(number: u128) -> PlaythroughFact {
+        PlaythroughFact {
+            id: FactId(Uuid::from_u128(number)),
+            text: Some(format!("Boat {number} came in.")),
+            known_by: CastCircle::everybody(),
+            secret: false,
+            at: second(1),
+            given_at: None,
+        }
+    }
+
+    #[test]
+    fn a_full_playthrough_refuses_new_facts_but_can_give_those_that_it_has() {
+        let mut playthrough = Playthrough {
+            facts: (0..PLAYTHROUGH_FACTS_MAX as u128).map(event).collect(),
+            ..Playthrough::default()
+        };
+        let new = PlaythroughChange::Add(event(5_000));
+        assert_eq!(playthrough.apply(new), Err(PlaythroughFull));
+
+        let given = PlaythroughFact {
+            text: None,
+            given_at: Some(second(9)),
+            ..event(7)
+        };
+        assert_eq!(playthrough.apply(PlaythroughChange::Add(given)), Ok(()));
+        assert_eq!(playthrough.facts[7].given_at, Some(second(9)));
+        assert_eq!(playthrough.facts[7].text, event(7).text);
+    }
+
+    #[test]
+    fn an_abandoned_time_stays_abandoned_however_many_follow() {
+        let mut playthrough = Playthrough::default();
+        for start in (0..3_000).step_by(10) {
+            playthrough.abandon(AbandonedSpan {
+                after: second(start),
+                through: second(start + 5),
+            });
+        }
+
+        assert_eq!(playthrough.abandoned.len(), ABANDONED_SPANS_MAX);
+        let mut starts = (0..3_000).step_by(10);
+        assert!(starts.all(|start| playthrough.has_abandoned(second(start + 5))));
+        assert!(!playthrough.has_abandoned(second(2_990)));
+    }
+}

@@ -1,0 +1,215 @@
+//! Replaces a playthrough with a save.
+
+use super::saving::MARKS;
+use super::{LockedTalks, read_content, write_state};
+use crate::chat::room_commit::{RoomRevision, write_lines};
+use crate::chat::{deliveries, notebook, rooms, session_deletion, sessions};
+use crate::error::SqlResult;
+use crate::parameter::{AsJson, each};
+use crate::query::query;
+use crate::statement::statements;
+use crate::transaction::SqlTransaction;
+use chrono::{DateTime, Utc};
+use parlor_model::plot::AbandonedSpan;
+use parlor_model::room::Room;
+use parlor_model::{ConversationId, ConversationStatus, Session, Slug};
+use parlor_ports::memories::Acquaintance;
+use parlor_ports::notebook::NotebookMark;
+use parlor_ports::playthroughs::{
+    LoadedSave, PlaythroughRefusal, RestoredTalk, SaveChoice, SaveContent, SavedChat, SavedRoom,
+    WorldPlayer,
+};
+
+statements! {
+    ADD_CHAT_LINES = "INSERT INTO session_lines
+            ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, revision, changes, care)
+        SELECT {$1|(SELECT seq FROM sessions WHERE id = $1)}, l.*
+        FROM unnest($2, $3, $4, $5, $6, $7, $8, $9, $10) AS l (number, at, text, id, role, fallback, revision, changes, care)";
+    /// Nobody is writing an answer in a restored chat, so it counts as stopped.
+    SETTLE_CHAT = "UPDATE sessions SET stopped_after = lines, used_at = $2 WHERE id = $1";
+    SETTLE_ROOM = "UPDATE rooms SET used_at = $2 WHERE id = $1";
+
+    /// The rows stay and get a new revision, so that a summary which is being written right now is not stored.
+    CLEAR_MEMORIES = "UPDATE memories SET notes = '', since = $3, summary = '', through = $3, pinned = '', pinned_for = '',
+        revision = revision + 1 WHERE owner = $1 AND world = $2";
+    ADD_MEMORY = "INSERT INTO memories (owner, world, character, notes, since, summary, through, pinned, pinned_for, revision)
+        VALUES ($1, $2, $3, $4, $5, $6, $7, '', '', 1)
+        ON CONFLICT (owner, world, character) DO UPDATE SET notes = $4, since = $5, summary = $6, through = $7";
+    CLEAR_MARKS = "DELETE FROM notebook_marks WHERE owner = $1 AND world = $2";
+}
+
+pub(super) async fn load(
+    tx: &SqlTransaction,
+    of: &WorldPlayer,
+    choice: &SaveChoice,
+) -> SqlResult<Result<LoadedSave, PlaythroughRefusal>> {
+    let Some(current) = LockedTalks::of(tx, of).await? else {
+        return Ok(Err(PlaythroughRefusal::NoAccount));
+    };
+    let content = match &choice.name {
+        Some(name) => read_content(tx, of, name).await?,
+        None => Some(SaveContent::default()),
+    };
+    let Some(mut content) = content else {
+        return Ok(Err(PlaythroughRefusal::UnknownSave));
+    };
+
+    let old_ids = content.renew_ids(of.owner, choice.seed);
+    let talks = restored_talks(&content, old_ids);
+    if current.has_shared_rooms {
+        content.playthrough.abandon(AbandonedSpan {
+            after: content.through,
+            through: choice.now,
+        });
+        // These may withhold answers that drew on what somebody else has taken back.
+        let marks: Vec<(Slug, NotebookMark)> = tx.rows(query!(MARKS, of.owner, of.world)).await?;
+        let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
+        content.marks.extend(withholding);
+    }
+
+    let deleted_chats = delete_talks(tx, &current).await;
+    write_state(tx, of, &content.playthrough, true).await;
+    restore_memories(tx, of, &mut content).await;
+    for chat in content.chats {
+        restore_chat(tx, of, &current.username, chat, choice.now).await;
+    }
+    for room in content.rooms {
+        restore_room(tx, of, room, choice.now).await;
+    }
+
+    Ok(Ok(LoadedSave {
+        data: content.data,
+        talks,
+        deleted_chats,
+    }))
+}
+
+fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {
+    let chats = content.chats.iter();
+    let chats = chats.map(|chat| (chat.id, true, vec![chat.character.clone()]));
+    let rooms = content.rooms.iter().map(|room| {
+        let seated = room.members.iter().filter(|member| member.has_seat());
+        let characters = seated.filter_map(|member| Some(member.character.as_ref()?.slug.clone()));
+        (room.id, false, characters.collect())
+    });
+
+    let talks = chats.chain(rooms).zip(old_ids);
+    talks
+        .map(|((id, is_chat, characters), saved_as)| RestoredTalk {
+            id,
+            saved_as,
+            is_chat,
+            characters,
+        })
+        .collect()
+}
+
+/// Returns the ids of the chats.
+async fn delete_talks(tx: &SqlTransaction, talks: &LockedTalks) -> Vec<ConversationId> {
+    for room in &talks.own_rooms {
+        rooms::delete(tx, room.id).await;
+    }
+
+    let chats: Vec<_> = talks.chats.iter().map(|chat| chat.id).collect();
+    if !chats.is_empty() {
+        deliveries::announce_deletion(tx, &chats).await;
+        session_deletion::remove(tx, &chats).await;
+    }
+    chats
+}
+
+async fn restore_memories(tx: &SqlTransaction, of: &WorldPlayer, content: &mut SaveContent) {
+    let never = DateTime::<Utc>::default();
+    tx.run(query!(CLEAR_MEMORIES, of.owner, of.world, never).erasing())
+        .await;
+    for memory in &content.memories {
+        let add = query!(
+            ADD_MEMORY,
+            of.owner,
+            of.world,
+            memory.character,
+            memory.notes,
+            memory.since,
+            memory.summary,
+            memory.through
+        );
+        tx.run(add).await;
+    }
+
+    tx.run(query!(CLEAR_MARKS, of.owner, of.world).erasing())
+        .await;
+    let marks = &mut content.marks;
+    marks.sort_by_key(|(character, mark)| (character.clone(), mark.key.0));
+    marks.dedup_by_key(|(character, mark)| (character.clone(), mark.key));
+    for of_one in marks.chunk_by(|one, next| one.0 == next.0) {
+        let acquaintance = Acquaintance {
+            owner: of.owner,
+            world: of.world.clone(),
+            character: of_one[0].0.clone(),
+        };
+        let marks: Vec<_> = of_one.iter().map(|(_, mark)| mark.clone()).collect();
+        tx.run(notebook::keep_marks(&acquaintance, &marks)).await;
+    }
+}
+
+async fn restore_chat(
+    tx: &SqlTransaction,
+    of: &WorldPlayer,
+    username: &str,
+    chat: SavedChat,
+    now: DateTime<Utc>,
+) {
+    let lines = &chat.lines;
+    let session = Session {
+        id: chat.id,
+        world: of.world.clone(),
+        character: chat.character,
+        address: chat.address,
+        owner: of.owner,
+        username: username.to_owned(),
+        title: chat.title,
+        status: ConversationStatus::Closed,
+        lines: lines.last().map_or(0, |line| line.order),
+        created_at: chat.created_at,
+        updated_at: chat.updated_at,
+        ended_at: Some(now),
+        branched_from: chat.branched_from,
+        options: chat.options,
+    };
+    tx.run(sessions::begin(&session, now)).await;
+    tx.run(query!(SETTLE_CHAT, chat.id, now)).await;
+
+    let changes = lines.iter().map(|line| &line.changes);
+    let add_lines = query!(
+        ADD_CHAT_LINES,
+        chat.id,
+        each(lines.iter().map(|line| line.order)),
+        each(lines.iter().map(|line| line.at)),
+        each(lines.iter().map(|line| &line.text)),
+        each(lines.iter().map(|line| line.id)),
+        each(lines.iter().map(|line| line.role)),
+        each(lines.iter().map(|line| line.fallback)),
+        each(changes.clone().map(|changes| changes.revision)),
+        each(changes.map(|changes| (!changes.is_empty()).then_some(AsJson(changes)))),
+        each(lines.iter().map(|line| line.care.as_ref().map(AsJson)))
+    );
+    tx.run(add_lines.slow()).await;
+    // A trigger has queued the lines for webhooks, which would repeat their actions.
+    deliveries::drop_pending(tx, &[chat.id]).await;
+}
+
+async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, now: DateTime<Utc>) {
+    let room = Room {
+        id: saved.id,
+        world: of.world.clone(),
+        owner: of.owner,
+        revision: 1,
+        created_at: saved.created_at,
+        updated_at: saved.updated_at,
+        state: saved.state,
+        members: saved.members,
+    };
+    RoomRevision::new(&room, &room.members, &[]).write(tx).await;
+    tx.run(query!(SETTLE_ROOM, room.id, now)).await;
+    tx.run(write_lines(room.id, &saved.lines).slow()).await;
+}

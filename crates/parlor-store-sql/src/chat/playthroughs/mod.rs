@@ -1,0 +1,195 @@
+//! Playthroughs and their saves.
+
+pub(crate) mod loading;
+pub(crate) mod saving;
+
+use super::rooms;
+use crate::database::Database;
+use crate::decode_fields;
+use crate::error::{SqlError, SqlResult};
+use crate::parameter::AsJson;
+use crate::query::query;
+use crate::statement::statements;
+use crate::transaction::SqlTransaction;
+use async_trait::async_trait;
+use parlor_model::plot::{Playthrough, PlaythroughChange};
+use parlor_model::room::Room;
+use parlor_model::{Session, Slug};
+use parlor_ports::playthroughs::{
+    ListedSave, LoadedSave, NewSave, PlaythroughRefusal, Playthroughs, SaveChoice, SaveContent,
+    WorldPlayer,
+};
+use parlor_ports::{PortError, PortResult};
+use uuid::Uuid;
+
+decode_fields! {
+    ListedSave: world, name, saved_at, lines, bytes;
+}
+
+statements! {
+    /// Changes to one player's playthroughs wait for each other on this row, as branching and taking back do.
+    LOCK_PLAYER = "SELECT username FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
+    LOCK_ROOMS = "SELECT", rooms::COLUMNS, "FROM rooms r WHERE", super::fragments::ROOMS_OF_PERSON,
+        "AND {|+}r.world = $2 ORDER BY r.id FOR NO KEY UPDATE OF r";
+    LOCK_CHATS = "SELECT", super::sessions::COLUMNS, ", {place|seq} FROM sessions WHERE owner = $1 AND world = $2
+        ORDER BY {id|seq} FOR UPDATE";
+
+    ANY = "SELECT EXISTS (SELECT 1 FROM playthroughs WHERE world = $1)";
+    STATE = "SELECT state FROM playthroughs WHERE owner = $1 AND world = $2";
+    STATES = "SELECT world, state FROM playthroughs WHERE owner = $1 ORDER BY world";
+    KEEP_STATE = "INSERT INTO playthroughs (owner, world, changed_at, state) VALUES ($1, $2, now(), $3)
+        ON CONFLICT (owner, world) DO UPDATE SET changed_at = excluded.changed_at, state = excluded.state";
+    DELETE_STATE = "DELETE FROM playthroughs WHERE owner = $1 AND world = $2";
+
+    SAVES = "SELECT world, name, saved_at, lines, bytes FROM saves WHERE owner = $1 AND ($2 IS NULL OR world = $2)
+        ORDER BY saved_at DESC, world, name";
+    CONTENT = "SELECT content FROM saves WHERE owner = $1 AND world = $2 AND name = $3";
+    DELETE_SAVE = "DELETE FROM saves WHERE owner = $1 AND world = $2 AND name = $3";
+}
+
+#[async_trait]
+impl Playthroughs for dyn Database {
+    async fn has_playthroughs(&self, world: &Slug) -> PortResult<bool> {
+        self.one_row("look for playthroughs", query!(ANY, world))
+            .await
+    }
+
+    async fn playthrough(&self, of: &WorldPlayer) -> PortResult<Playthrough> {
+        let found = self.row("read a playthrough", query!(STATE, of.owner, of.world));
+        Ok(found.await?.unwrap_or_default())
+    }
+
+    async fn change_playthrough(
+        &self,
+        of: &WorldPlayer,
+        change: &PlaythroughChange,
+    ) -> PortResult<Result<Playthrough, PlaythroughRefusal>> {
+        let of = of.clone();
+        let change = change.clone();
+        self.transaction("change a playthrough", move |tx| async move {
+            if tx.run(query!(LOCK_PLAYER, of.owner)).await == 0 {
+                return Ok(Err(PlaythroughRefusal::NoAccount));
+            }
+
+            let erases = matches!(change, PlaythroughChange::Withdraw(_));
+            let mut playthrough = read_state(&tx, &of).await?;
+            if playthrough.apply(change).is_err() {
+                return Ok(Err(PlaythroughRefusal::TooManyFacts));
+            }
+            write_state(&tx, &of, &playthrough, erases).await;
+            Ok(Ok(playthrough))
+        })
+        .await
+    }
+
+    async fn save_playthrough(
+        &self,
+        of: &WorldPlayer,
+        save: &NewSave,
+    ) -> PortResult<Result<ListedSave, PlaythroughRefusal>> {
+        let of = of.clone();
+        let save = save.clone();
+        self.transaction("save a playthrough", move |tx| async move {
+            saving::save(&tx, &of, save).await
+        })
+        .await
+    }
+
+    async fn load_playthrough(
+        &self,
+        of: &WorldPlayer,
+        choice: &SaveChoice,
+    ) -> PortResult<Result<LoadedSave, PlaythroughRefusal>> {
+        let of = of.clone();
+        let choice = choice.clone();
+        self.transaction("load a save", move |tx| async move {
+            loading::load(&tx, &of, &choice).await
+        })
+        .await
+    }
+
+    async fn saves(&self, owner: Uuid, world: Option<&Slug>) -> PortResult<Vec<ListedSave>> {
+        self.rows("list saves", query!(SAVES, owner, world)).await
+    }
+
+    async fn save_content(&self, of: &WorldPlayer, name: &str) -> PortResult<Option<SaveContent>> {
+        let find = query!(CONTENT, of.owner, of.world, name);
+        let json: Option<String> = self.row("read a save", find).await?;
+        let content = json.as_deref().map(serde_json::from_str).transpose();
+        content.map_err(|error| PortError::terminal("can't read a save", error))
+    }
+
+    async fn delete_save(&self, of: &WorldPlayer, name: &str) -> PortResult<bool> {
+        let delete = query!(DELETE_SAVE, of.owner, of.world, name).erasing();
+        self.changed("delete a save", delete).await
+    }
+
+    async fn playthroughs_of(&self, owner: Uuid) -> PortResult<Vec<(Slug, Playthrough)>> {
+        self.rows("list somebody's playthroughs", query!(STATES, owner))
+            .await
+    }
+}
+
+async fn read_state(tx: &SqlTransaction, of: &WorldPlayer) -> SqlResult<Playthrough> {
+    let found = tx.row(query!(STATE, of.owner, of.world)).await?;
+    Ok(found.unwrap_or_default())
+}
+
+/// An empty playthrough has no row, so that answers in a world without any don't have to look for one.
+async fn write_state(
+    tx: &SqlTransaction,
+    of: &WorldPlayer,
+    playthrough: &Playthrough,
+    erases: bool,
+) {
+    let write = match *playthrough == Playthrough::default() {
+        true => query!(DELETE_STATE, of.owner, of.world),
+        false => query!(KEEP_STATE, of.owner, of.world, AsJson(playthrough)),
+    };
+    tx.run(write.erasing_if(erases)).await;
+}
+
+async fn read_content(
+    tx: &SqlTransaction,
+    of: &WorldPlayer,
+    name: &str,
+) -> SqlResult<Option<SaveContent>> {
+    let json: Option<String> = tx.row(query!(CONTENT, of.owner, of.world, name)).await?;
+    let content = json.as_deref().map(serde_json::from_str).transpose();
+    content.map_err(SqlError::unreadable)
+}
+
+/// A player's talks in a world, which nobody else can change until the transaction ends.
+struct LockedTalks {
+    username: String,
+    /// Oldest first.
+    chats: Vec<Session>,
+    /// The rooms that never had another person, oldest first.
+    own_rooms: Vec<Room>,
+    has_shared_rooms: bool,
+}
+
+impl LockedTalks {
+    /// Returns `None` if the account is gone.
+    async fn of(tx: &SqlTransaction, of: &WorldPlayer) -> SqlResult<Option<Self>> {
+        let Some(username) = tx.row(query!(LOCK_PLAYER, of.owner)).await? else {
+            return Ok(None);
+        };
+
+        let mut own_rooms: Vec<Room> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
+        let all_rooms = own_rooms.len();
+        own_rooms.retain(|room| room.has_had_only(of.owner));
+        own_rooms.sort_by_key(|room| room.created_at);
+
+        let mut chats: Vec<(Session, u64)> =
+            tx.rows(query!(LOCK_CHATS, of.owner, of.world)).await?;
+        chats.sort_by_key(|(_, position)| *position);
+
+        Ok(Some(Self {
+            username,
+            chats: chats.into_iter().map(|(chat, _)| chat).collect(),
+            has_shared_rooms: own_rooms.len() < all_rooms,
+            own_rooms,
+        }))
+    }
+}

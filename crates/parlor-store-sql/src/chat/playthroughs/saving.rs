@@ -1,0 +1,177 @@
+//! Copies a playthrough into a save.
+
+use super::{LockedTalks, read_state};
+use crate::chat::{room_lines, session_lines};
+use crate::decode_fields;
+use crate::error::{SqlError, SqlResult};
+use crate::query::query;
+use crate::statement::statements;
+use crate::transaction::SqlTransaction;
+use parlor_model::room::{Room, RoomLine, RoomState};
+use parlor_model::{LineChanges, Session, SessionLine};
+use parlor_ports::playthroughs::{
+    ALL_SAVES_BYTES_MAX, ListedSave, NewSave, PlaythroughRefusal, SAVE_BYTES_MAX, SAVES_MAX,
+    SaveContent, SavedChat, SavedMemory, SavedRoom, WorldPlayer,
+};
+use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
+
+/// A line takes at least this many bytes in a save, besides its text.
+const BYTES_PER_LINE_MIN: usize = 100;
+
+decode_fields! {
+    SavedMemory: character, notes, since, summary, through;
+}
+
+statements! {
+    OTHER_SAVES = "SELECT count(*), coalesce(sum(bytes), 0)::bigint FROM saves WHERE owner = $1 AND world = $2 AND name <> $3";
+    MEMORIES = "SELECT character, notes, since, summary, through FROM memories WHERE owner = $1 AND world = $2
+        ORDER BY character";
+    pub(super) MARKS = "SELECT character, key, talk, at, text, hides_line, is_pinned FROM notebook_marks
+        WHERE owner = $1 AND world = $2 ORDER BY character, key";
+    KEEP = "INSERT INTO saves (owner, world, name, saved_at, lines, bytes, content) VALUES ($1, $2, $3, $4, $5, $6, $7)";
+}
+
+pub(super) async fn save(
+    tx: &SqlTransaction,
+    of: &WorldPlayer,
+    save: NewSave,
+) -> SqlResult<Result<ListedSave, PlaythroughRefusal>> {
+    let Some(talks) = LockedTalks::of(tx, of).await? else {
+        return Ok(Err(PlaythroughRefusal::NoAccount));
+    };
+    let others = query!(OTHER_SAVES, of.owner, of.world, save.name);
+    let (other_saves, other_bytes): (u32, u64) = tx.one_row(others).await?;
+    if other_saves >= SAVES_MAX {
+        return Ok(Err(PlaythroughRefusal::TooManySaves));
+    }
+
+    let mut reader = SaveReader { tx, bytes: 0 };
+    let mut content = SaveContent {
+        data: save.data,
+        playthrough: read_state(tx, of).await?,
+        memories: tx.rows(query!(MEMORIES, of.owner, of.world)).await?,
+        marks: tx.rows(query!(MARKS, of.owner, of.world)).await?,
+        ..SaveContent::default()
+    };
+    for chat in talks.chats {
+        content.chats.push(reader.chat(chat).await?);
+    }
+    for room in talks.own_rooms {
+        content.rooms.push(reader.room(room).await?);
+    }
+    if reader.has_too_much() {
+        return Ok(Err(PlaythroughRefusal::TooLarge));
+    }
+    content.through = content.line_times().fold(save.at, Ord::max);
+
+    let json = serde_json::to_string(&content).map_err(SqlError::unreadable)?;
+    if json.len() > SAVE_BYTES_MAX {
+        return Ok(Err(PlaythroughRefusal::TooLarge));
+    }
+    if other_bytes + json.len() as u64 > ALL_SAVES_BYTES_MAX as u64 {
+        return Ok(Err(PlaythroughRefusal::TooManySaves));
+    }
+
+    let listed = ListedSave {
+        world: of.world.clone(),
+        name: save.name,
+        saved_at: save.at,
+        lines: content.line_times().count() as u32,
+        bytes: json.len() as u32,
+    };
+    write(tx, of, &listed, &json).await;
+    Ok(Ok(listed))
+}
+
+async fn write(tx: &SqlTransaction, of: &WorldPlayer, save: &ListedSave, json: &str) {
+    let replace = query!(super::DELETE_SAVE, of.owner, of.world, save.name);
+    tx.run(replace.erasing()).await;
+    let keep = query!(
+        KEEP,
+        of.owner,
+        of.world,
+        save.name,
+        save.saved_at,
+        save.lines,
+        save.bytes,
+        json
+    );
+    tx.run(keep.slow()).await;
+}
+
+/// Reads the lines of talks, and stops as soon as they are too much for a save.
+struct SaveReader<'a> {
+    tx: &'a SqlTransaction,
+    bytes: usize,
+}
+
+impl SaveReader<'_> {
+    fn has_too_much(&self) -> bool {
+        self.bytes > SAVE_BYTES_MAX
+    }
+
+    fn count(&mut self, text: &str, changes: &LineChanges) {
+        let versions: usize = changes.versions.iter().map(String::len).sum();
+        self.bytes += BYTES_PER_LINE_MIN + text.len() + versions;
+    }
+
+    async fn chat(&mut self, chat: Session) -> SqlResult<SavedChat> {
+        let mut lines = Vec::new();
+        // The orders of a chat have no gaps.
+        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
+            if self.has_too_much() {
+                break;
+            }
+            let piece = query!(session_lines::LINES, chat.id, after, PIECE_LINES);
+            for line in self.tx.rows::<SessionLine>(piece).await? {
+                self.count(&line.text, &line.changes);
+                lines.push(line);
+            }
+        }
+
+        Ok(SavedChat {
+            id: chat.id,
+            character: chat.character,
+            address: chat.address,
+            title: chat.title,
+            created_at: chat.created_at,
+            updated_at: chat.updated_at,
+            branched_from: chat.branched_from,
+            options: chat.options,
+            lines,
+        })
+    }
+
+    /// Leaves out what belongs to the moment: connections, turns that are still to be taken, and the invitation.
+    async fn room(&mut self, mut room: Room) -> SqlResult<SavedRoom> {
+        let mut lines = Vec::new();
+        let mut filter = RoomLineFilter::first(room.id, PIECE_LINES).in_pieces();
+        while filter.after < room.state.lines && !self.has_too_much() {
+            let mut piece: Vec<RoomLine> = self.tx.rows(room_lines::list(filter)).await?;
+            piece.sort_by_key(|line| line.order);
+            filter.after = piece.last().map_or(room.state.lines, |line| line.order);
+            for line in piece {
+                self.count(&line.text, &line.changes);
+                lines.push(line);
+            }
+        }
+
+        for member in &mut room.members {
+            member.hosts.clear();
+        }
+        Ok(SavedRoom {
+            id: room.id,
+            created_at: room.created_at,
+            updated_at: room.updated_at,
+            state: RoomState {
+                invitation: None,
+                turns: Vec::new(),
+                stopped: None,
+                lapses: Vec::new(),
+                ..room.state
+            },
+            members: room.members,
+            lines,
+        })
+    }
+}
