@@ -44,15 +44,15 @@ pub(crate) async fn find<S: Inspection + Presence + ?Sized>(
     }
 
     if let Ok(slug) = &slug {
-        if known.contains(slug) {
-            let name = slug.clone();
-            let file = None;
-            return Ok(KnownWorld { name, file });
-        }
         if let Ok(world) = worlds::load(&format!("{slug}.toml"))
             && world.name == *slug
         {
             return Ok(of_file(world));
+        }
+        if known.contains(slug) {
+            let name = slug.clone();
+            let file = None;
+            return Ok(KnownWorld { name, file });
         }
     }
 

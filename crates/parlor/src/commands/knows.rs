@@ -91,6 +91,11 @@ pub(crate) async fn run(config: &Config, args: KnowsArgs) -> anyhow::Result<Exit
     }
     out.flush()?;
 
+    if world.file.is_none() {
+        eprintln!(
+            "the facts in the world's file were not searched: give its path with --world FILE"
+        );
+    }
     if !knowledge.complete {
         eprintln!(
             "not all matching lines were read, so some may have known it earlier: add more words, or ask again"
