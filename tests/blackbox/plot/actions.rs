@@ -205,9 +205,13 @@ async fn the_example_game_can_be_won_without_a_model() {
     let moves = dir.path().join("moves");
     std::fs::write(
         &moves,
-        "door\nOpen the door!\nshop\nA lantern, please.\nA pie, then.\ndoor\nOpen up.\n",
+        "door\nWho is Ysolde?\nsave\nsearch\nWho is Ysolde?\nknock\nload\nWho is Ysolde?\nOpen the door!\nshop\nA lantern, please.\nA pie, then.\ndoor\nOpen up.\n",
     )
     .unwrap();
+    let mut create_key = parlor_blackbox::command(dir.path());
+    create_key.args(["key", "create", "--people", "--data-dir=."]);
+    let key = ended(create_key).await.well();
+
     let mut game = Command::new("sh");
     game.args([
         "-c",
@@ -215,9 +219,15 @@ async fn the_example_game_can_be_won_without_a_model() {
         examples,
         &api.base,
     ])
-    .arg(moves);
+    .arg(moves)
+    .env("PARLOR_KEY", key);
     let played = ended(game).await.well();
     let expected = [
+        "You find a letter",
+        "She is the baker",
+        "fined the traveller",
+        "1 coins",
+        "Loaded",
         "has had his supper",
         "can't pay for the lantern",
         "paid for the pie",
@@ -229,4 +239,5 @@ async fn the_example_game_can_be_won_without_a_model() {
             .is_sorted(),
         "{played}"
     );
+    assert_eq!(played.matches("She is the baker").count(), 1, "{played}");
 }
