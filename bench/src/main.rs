@@ -18,6 +18,7 @@ mod metrics;
 mod part;
 mod peers;
 mod people;
+mod playthroughs;
 mod processors;
 mod raw;
 mod released;
@@ -73,6 +74,8 @@ enum Item {
     Rooms,
     /// Facts that reach the prompt of a character who never witnessed them, and of one who did
     Witness,
+    /// Saving, loading and answering among a thousand playthroughs
+    Playthroughs,
     /// How often the line that answers a question is recalled, and how fast; needs --locomo
     Memory,
     /// Very many bots, in one process and on RabbitMQ
@@ -234,6 +237,9 @@ async fn measure(options: &Options, setting: &Setting, report: &mut Report) -> a
     }
     if wanted(Item::Witness) {
         witness::measure(setting, report).await?;
+    }
+    if wanted(Item::Playthroughs) {
+        playthroughs::measure(setting, report).await?;
     }
     if options.only.contains(&Item::Memory) || wanted(Item::Memory) && options.memory.has_talks() {
         memory::measure(setting, report, &options.memory).await?;

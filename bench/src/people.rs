@@ -3,7 +3,7 @@
 use anyhow::{Context, bail, ensure};
 use futures::SinkExt;
 use futures::stream::{self, StreamExt, TryStreamExt};
-use reqwest::Client;
+use reqwest::{Client, Method};
 use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -54,19 +54,47 @@ impl Person {
         Ok(person)
     }
 
+    /// Signs in a user of the backend that has this key.
+    pub(crate) async fn of_backend(
+        gateway: SocketAddr,
+        key: &str,
+        user: &str,
+    ) -> anyhow::Result<Self> {
+        let mut person = Self::with_token(gateway, key)?;
+        let tokens = person.post("/api/tokens", json!({ "user": user })).await?;
+        let token = tokens["access_token"]
+            .as_str()
+            .context("there is a token")?;
+        token.clone_into(&mut person.token);
+        Ok(person)
+    }
+
     fn stranger(gateway: SocketAddr) -> anyhow::Result<Self> {
+        Self::with_token(gateway, "")
+    }
+
+    pub(crate) fn with_token(gateway: SocketAddr, token: &str) -> anyhow::Result<Self> {
         let client = Client::builder().no_proxy().build()?;
         Ok(Self {
             gateway,
             client,
-            token: String::new(),
+            token: token.to_owned(),
         })
     }
 
     pub(crate) async fn post(&self, path: &str, body: Value) -> anyhow::Result<Value> {
+        self.send(Method::POST, path, body).await
+    }
+
+    pub(crate) async fn send(
+        &self,
+        method: Method,
+        path: &str,
+        body: Value,
+    ) -> anyhow::Result<Value> {
         let mut request = self
             .client
-            .post(format!("http://{}{path}", self.gateway))
+            .request(method.clone(), format!("http://{}{path}", self.gateway))
             .json(&body);
         if !self.token.is_empty() {
             request = request.bearer_auth(&self.token);
@@ -74,7 +102,7 @@ impl Person {
         let answer = request.send().await?;
         let status = answer.status();
         let answer = answer.json().await?;
-        ensure!(status.is_success(), "POST {path}: {answer}");
+        ensure!(status.is_success(), "{method} {path}: {answer}");
         Ok(answer)
     }
 

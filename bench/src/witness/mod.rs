@@ -76,14 +76,14 @@ pub(crate) async fn measure(setting: &Setting, report: &mut Report) -> anyhow::R
     facts::measure(setting, report).await
 }
 
-fn cast_of(names: impl Iterator<Item = impl Display>) -> String {
+pub(crate) fn cast_of(names: impl Iterator<Item = impl Display>) -> String {
     names
         .map(|name| format!("[[characters]]\nname = \"{name}\"\ndialect = \"model\"\n"))
         .collect()
 }
 
 /// Starts a server whose world is [`WORLD`] with `tables` appended.
-async fn serve(
+pub(crate) async fn serve(
     setting: &Setting,
     dir: &Path,
     tables: &str,
