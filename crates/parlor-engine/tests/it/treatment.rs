@@ -221,6 +221,39 @@ fn praise_and_affection_are_kind_thanks_and_apologies_polite() {
 }
 
 #[test]
+fn praise_for_what_the_listener_makes_is_kind_but_a_remark_on_it_is_not() {
+    all_are(
+        Some(Kind),
+        &[
+            "You're a marvellous cook",
+            "You are a good cook, Mrs Vane.",
+            "Your cooking is delicious",
+            "Your kitchen smells wonderful.",
+            "I love your cooking!",
+            "What a splendid cook you are.",
+            "That was a delicious breakfast.",
+            "Thank you for the lovely breakfast.",
+            "You do a wonderful job here.",
+            "You have been very helpful.",
+            "Nobody cooks like you.",
+            "My compliments to the cook.",
+        ],
+    );
+    all_are(
+        None,
+        &[
+            "You are the cook.",
+            "Your cooking is on the table.",
+            "Is your cooking good?",
+            "My mother is a marvellous cook.",
+            "The soup at the station was delicious.",
+            "You are fine.",
+            "Did you make a good dinner?",
+        ],
+    );
+}
+
+#[test]
 fn an_insult_combined_with_praise_is_teasing() {
     all_are(
         None,
