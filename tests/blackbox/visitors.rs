@@ -19,8 +19,10 @@ pub(crate) struct Browser<'a> {
 }
 
 impl<'a> Browser<'a> {
+    /// A stranger, who comes through a proxy.
     pub(crate) async fn as_guest(api: &'a Api) -> Self {
-        Self::after(api, api.post("/guests").await)
+        let request = api.request(Method::POST, "/guests");
+        Self::after(api, Api::send(request.header("via", "1.1 proxy")).await)
     }
 
     fn after(api: &'a Api, signed_in: Answer) -> Self {
@@ -88,6 +90,28 @@ pub(crate) async fn bundled(worlds: &str, variables: &[(&str, &str)]) -> (TempDi
     let mut server = Server::start("parlor up", up);
     let api = server.ready().await.api().await;
     (dir, server, api)
+}
+
+#[tokio::test]
+async fn a_guest_on_the_servers_own_machine_has_no_limit() {
+    let with_guests = |world: String| world.replacen("[world]", "[world]\nguests = true", 1);
+    let house = ModelChat::start(Setting::Embedded, "", with_guests).await;
+    let guest = Browser::after(&house.api, house.api.post("/guests").await);
+    let chat = guest.chat().await;
+    let room = guest.post("/me/rooms", json!({"characters": ["ines"]}));
+    let mut table = guest.sit(&room.await.expect(201)).await;
+
+    for n in 0..11 {
+        let line = format!("Line {n}.");
+        guest
+            .post(&chat, json!({"content": line}))
+            .await
+            .expect(200);
+        table.say(&line).await.unwrap();
+        assert_eq!(table.until("echo").await["content"], line);
+    }
+    let unlimited = json!({"linesLeft": 10, "unlimited": true});
+    assert_eq!(guest.get("/me").await["guest"], unlimited);
 }
 
 async fn a_guest_says_ten_lines_and_keeps_them(setting: Setting) {

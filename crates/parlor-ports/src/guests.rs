@@ -31,6 +31,12 @@ pub trait Guests: Send + Sync {
     /// Creates a guest's account. Returns false and does nothing if there are already `guests_max`.
     async fn add_guest(&self, account: &Account, guests_max: u32) -> PortResult<bool>;
 
+    /// Stops counting a guest's lines and answers.
+    async fn lift_guest_limit(&self, guest: AccountId) -> PortResult<()>;
+
+    /// True if the account is a guest whose limit was lifted.
+    async fn is_unlimited_guest(&self, guest: AccountId) -> PortResult<bool>;
+
     /// How many lines a guest has said; `None` if the account is not a guest.
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>>;
 

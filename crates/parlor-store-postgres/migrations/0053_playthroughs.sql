@@ -32,3 +32,6 @@ COMMENT ON COLUMN saves.saved_at IS 'When it was saved.';
 COMMENT ON COLUMN saves.lines IS 'How many lines its talks have.';
 COMMENT ON COLUMN saves.bytes IS 'The size of content.';
 COMMENT ON COLUMN saves.content IS 'Talks, memories, notebooks and the game''s own data, as JSON that is only read whole.';
+
+ALTER TABLE guests ADD COLUMN unlimited boolean NOT NULL DEFAULT false;
+COMMENT ON COLUMN guests.unlimited IS 'They came from the server''s own machine, so their lines are not counted.';

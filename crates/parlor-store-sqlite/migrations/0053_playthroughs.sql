@@ -21,3 +21,6 @@ CREATE TABLE saves (
     content  TEXT NOT NULL,
     PRIMARY KEY (owner, world, name)
 ) STRICT;
+
+-- The lines of a guest who came from the server's own machine are not counted.
+ALTER TABLE guests ADD COLUMN unlimited INTEGER NOT NULL DEFAULT 0;

@@ -22,11 +22,16 @@ statements! {
         SELECT $1, $2, $2, $2, false, 0, '!', $3 WHERE (SELECT count(*) FROM guests) < $4";
     ADD = "INSERT INTO guests (account, seen_at) VALUES ($1, $2)";
     LINES = "SELECT {cardinality|json_array_length}(lines) FROM guests WHERE account = $1";
-    SPEND_LINE = "UPDATE guests SET seen_at = $2, lines = array_append(array_remove(lines, $4::uuid), $4::uuid)
+    LIFT_LIMIT = "UPDATE guests SET unlimited = true WHERE account = $1";
+    IS_UNLIMITED = "SELECT unlimited FROM guests WHERE account = $1";
+    SPEND_LINE = "UPDATE guests SET seen_at = $2,
+        lines = CASE WHEN unlimited THEN lines ELSE array_append(array_remove(lines, $4::uuid), $4::uuid) END
         WHERE account = $1 AND ($4::uuid = ANY (lines) OR cardinality(lines) < $3)"
-        => sqlite: "UPDATE guests SET seen_at = $2, lines = iif(instr(lines, $4), lines, json_insert(lines, '$[#]', $4))
+        => sqlite: "UPDATE guests SET seen_at = $2,
+        lines = iif(unlimited OR instr(lines, $4), lines, json_insert(lines, '$[#]', $4))
         WHERE account = $1 AND (instr(lines, $4) OR json_array_length(lines) < $3)";
-    SPEND_ANSWER = "UPDATE guests SET seen_at = $2, answers = answers + 1 WHERE account = $1 AND answers < $3";
+    SPEND_ANSWER = "UPDATE guests SET seen_at = $2, answers = answers + CASE WHEN unlimited THEN 0 ELSE 1 END
+        WHERE account = $1 AND answers < $3";
     SILENT = "SELECT account FROM guests WHERE seen_at < $1 LIMIT $2";
     LOCK = "SELECT 1 FROM guests WHERE account = $1 FOR UPDATE";
     REGISTER = "UPDATE accounts SET username = $2, folded = $3, name = $4, password = $5 WHERE id = $1";
@@ -109,6 +114,16 @@ impl Guests for dyn Database {
             Ok(tx.run(add_account).await > 0 && tx.run(add_guest).await > 0)
         })
         .await
+    }
+
+    async fn lift_guest_limit(&self, guest: AccountId) -> PortResult<()> {
+        let lift = query!(LIFT_LIMIT, guest);
+        self.changed("lift a guest's limit", lift).await.map(drop)
+    }
+
+    async fn is_unlimited_guest(&self, guest: AccountId) -> PortResult<bool> {
+        let found = self.row("read a guest's limit", query!(IS_UNLIMITED, guest));
+        Ok(found.await?.unwrap_or(false))
     }
 
     async fn guest_lines(&self, guest: AccountId) -> PortResult<Option<u32>> {

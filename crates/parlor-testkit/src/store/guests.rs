@@ -22,6 +22,25 @@ pub(super) fn guest(id: Uuid) -> Account {
     }
 }
 
+pub async fn a_guest_without_a_limit_spends_nothing(store: Arc<dyn Store>) {
+    let id = AccountId(ann());
+    assert_eq!(store.add_guest(&guest(ann()), 1).await, Ok(true));
+    assert_eq!(store.is_unlimited_guest(id).await, Ok(false));
+    assert_eq!(store.lift_guest_limit(id).await, Ok(()));
+    assert_eq!(store.is_unlimited_guest(id).await, Ok(true));
+
+    for n in 0..12 {
+        for spending in [
+            GuestSpending::Line(Uuid::from_u128(n)),
+            GuestSpending::Answer,
+        ] {
+            assert_eq!(store.spend_as_guest(id, spending, at(5)).await, Ok(true));
+        }
+    }
+    assert_eq!(store.guest_lines(id).await, Ok(Some(0)));
+    assert_eq!(store.silent_guests(at(1), 9).await, Ok(Vec::new()));
+}
+
 /// The line limit holds under concurrency, and resending a line doesn't count against it.
 pub async fn a_guest_says_ten_lines_and_becomes_an_account(store: Arc<dyn Store>) {
     assert_eq!(store.predates_guests().await, Ok(false));

@@ -236,6 +236,7 @@ macro_rules! store_conformance {
             rooms_without_a_seat_do_not_count_against_the_limit
             a_piece_of_a_room_ends_at_its_bytes
             a_guest_says_ten_lines_and_becomes_an_account
+            a_guest_without_a_limit_spends_nothing
             a_guest_hands_sessions_and_seats_over
             a_webhook_has_a_delivery_for_each_line_of_its_world
             a_session_keeps_its_options_and_so_does_its_branch

@@ -2,6 +2,7 @@
 
 use super::sign_in::{SignedIn, signed_in_now};
 use crate::auth::{AuthService, ClientAddress};
+use crate::operator::FromHere;
 use crate::problem::Problem;
 use axum::extract::State;
 use axum::http::HeaderMap;
@@ -9,8 +10,9 @@ use axum::response::Response;
 
 /// Sign in as a guest
 ///
-/// Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`; signing up or in with
-/// the cookie keeps their talks. A caller who is already signed in stays signed in as before.
+/// Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`, or any number if they
+/// came from the server's own machine. Signing up or in with the cookie keeps their talks. A caller who is already
+/// signed in stays signed in as before.
 #[utoipa::path(post, path = "/guests", tag = "people",
     responses(
         (status = 200, body = SignedIn, description = "They are signed in."),
@@ -20,11 +22,12 @@ use axum::response::Response;
 pub(crate) async fn come_as_guest(
     State(service): State<AuthService>,
     origin: ClientAddress,
+    here: FromHere,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let (account, token) = match service.on_page(&headers).await? {
         Some(signed_in) => signed_in,
-        None => service.welcome_guest(origin.0, &headers).await?,
+        None => service.welcome_guest(origin.0, here.0, &headers).await?,
     };
     signed_in_now(&service, account, &token, &headers).await
 }

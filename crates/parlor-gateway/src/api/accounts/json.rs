@@ -53,6 +53,10 @@ pub(crate) struct Account {
 pub(crate) struct Guest {
     /// Lines that they may still say, in all talks together.
     lines_left: u32,
+    /// Only present, and true, for a guest who came from the server's own machine. Their lines are not counted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    unlimited: Option<bool>,
 }
 
 impl Account {
@@ -81,7 +85,8 @@ impl Account {
             true => store.guest_lines(account.id).await?,
             false => None,
         };
-        let zone = store.zone(account.id.0).await?;
+        let id = account.id;
+        let zone = store.zone(id.0).await?;
         let mut shown = Self {
             zone,
             ..Self::of(account)
@@ -90,6 +95,7 @@ impl Account {
             shown.name = shown.chosen_name.as_deref().unwrap_or("Guest").to_owned();
             shown.guest = Some(Guest {
                 lines_left: GUEST_LINES_MAX.saturating_sub(guest_lines),
+                unlimited: store.is_unlimited_guest(id).await?.then_some(true),
             });
         }
         Ok(shown)

@@ -23,10 +23,11 @@ const FORGET_EVERY: Duration = Duration::from_secs(600);
 const FORGET_BATCH_MAX: u32 = 200;
 
 impl AuthService {
-    /// Creates a guest and signs them in.
+    /// Creates a guest and signs them in. A guest on the server's own machine has no limit of lines.
     pub(crate) async fn welcome_guest(
         &self,
         address: Option<IpAddr>,
+        is_here: bool,
         headers: &HeaderMap,
     ) -> Result<(Account, GrantToken), Problem> {
         if self.sign_up != SignUp::Open {
@@ -48,6 +49,10 @@ impl AuthService {
             let why = "there are too many guests; make an account, or";
             return Err(too_many(why, TimeDelta::hours(1)));
         }
+        if is_here {
+            self.auth.store.lift_guest_limit(id).await?;
+        }
+
         let token = self
             .grant(id, GrantKind::Cookie, device::of(headers), now)
             .await?;
