@@ -41,6 +41,7 @@ mod pace;
 pub mod past_talks;
 pub mod private;
 pub mod prompt;
+mod quotations;
 pub mod recall;
 pub mod recallable;
 pub mod refusal;

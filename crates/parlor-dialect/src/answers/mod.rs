@@ -220,12 +220,28 @@ impl AnswerBook {
         best.map(|(_, text)| text).or_else(default)
     }
 
+    /// The world's own words for the reaction of a suspect in a mystery.
+    fn reaction(&self, prompt: &Prompt) -> Option<String> {
+        let reaction = prompt.reaction()?;
+        let point = LinePoint {
+            given: reaction.other.clone().map(|name| ("other", name)),
+            ..LinePoint::of(reaction.answers?)
+        };
+        self.answer(&point, prompt, None)
+    }
+
     /// The lists to choose an answer from, best first, each with how often those before it are said first.
     fn choices(&self, point: &LinePoint, prompt: &Prompt) -> Vec<(&[String], usize)> {
         let question = point.question.as_str();
         let me = &*prompt.speaker;
         let own = self.own(question, me);
         let common = self.answers.everybody.to(question);
+        if prompt
+            .reaction()
+            .is_some_and(|it| it.answers == Some(question))
+        {
+            return vec![(own, 0), (common, 1)];
+        }
         if SMALL_TALK.contains(&question) {
             return vec![(own, 0), (common, SAID_MAX)];
         }
@@ -284,6 +300,10 @@ impl AnsweringDialect {
         let task = &prompt.chat.as_ref()?.task;
         if prompt.purpose != Purpose::Reply || prompt.is_gentle() {
             return None;
+        }
+
+        if let Some(answer) = self.book.reaction(prompt) {
+            return Some(answer);
         }
 
         let line = prompt.heard()?;

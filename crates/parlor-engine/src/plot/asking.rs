@@ -2,14 +2,17 @@
 //! guessing its words does not change the answer.
 
 use super::mind::{FactMind, KnownFact};
+use super::names::name_terms;
 use parlor_model::past_talks::{TermRun, TermSet, asks_something};
-use parlor_model::plot::Fact;
+use parlor_model::plot::{Fact, Quotations};
 use parlor_model::prompt::PromptFactKind;
 use std::cmp::Reverse;
 use std::sync::{Arc, LazyLock};
 
 /// A person who knows a fact counts as telling it if their line contains this share of its words.
 const RETOLD_SHARE: f32 = 0.6;
+
+pub(super) type Phrases = LazyLock<Vec<TermRun>>;
 
 pub(super) fn phrases(list: &str) -> Vec<TermRun> {
     list.split(", ").map(TermRun::of).collect()
@@ -31,11 +34,11 @@ static QUESTION_WORDS: LazyLock<Vec<TermRun>> =
 
 /// Words that mark a question but say nothing about its subject.
 static ASKING_WORDS: LazyLock<TermSet> =
-    LazyLock::new(|| TermSet::of("tell know think say see hear remember like please"));
+    LazyLock::new(|| TermSet::of("tell know think say see hear remember like please whose whom"));
 
 /// How a line asks for a fact, from the vaguest way to the clearest. A number counts the words that match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum AskingWay {
+pub(super) enum AskingWay {
     AnyNews,
     Words(usize),
     Phrase,
@@ -52,7 +55,12 @@ pub fn retold_in<'a>(
     let is_only_asking = text.trim_end().ends_with('?') && !text.contains(['.', '!', ',', ':']);
     let share_min = if is_only_asking { 1.0 } else { RETOLD_SHARE };
 
-    let shares = known.map(|fact| (fact.terms.share_in(&terms), fact));
+    // A fact's exact text means that fact, even if it has all the words of another.
+    let share_of = |fact: &Fact| match Quotations::is_quoted(&fact.text, text) {
+        true => f32::MAX,
+        false => fact.terms.share_in(&terms),
+    };
+    let shares = known.map(|fact| (share_of(fact), fact));
     let told = shares.filter(|(share, _)| *share >= share_min);
     let (_, fact) = told.max_by(|one, other| one.0.total_cmp(&other.0))?;
     Some(fact)
@@ -61,6 +69,8 @@ pub fn retold_in<'a>(
 /// A person's line, analyzed for what it tells and what it asks.
 pub(super) struct Inquiry {
     pub(super) terms: TermSet,
+    /// In a mystery, its terms without names; elsewhere, all of them.
+    pub(super) subjects: TermSet,
     run: TermRun,
     /// The fewest words that it must share with a fact.
     shared_min: usize,
@@ -74,6 +84,9 @@ impl Inquiry {
         let run = TermRun::of(text);
         let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
         let asks = asks_something(text) || has(&QUESTION_WORDS);
+        let terms = all_terms
+            .without(&TermSet::of(&mind.me.name))
+            .without(&ASKING_WORDS);
 
         Self {
             shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
@@ -82,21 +95,27 @@ impl Inquiry {
                 2
             },
             retold: retold_in(text, mind.known_to_asker()).cloned(),
-            terms: all_terms
-                .without(&TermSet::of(&mind.me.name))
-                .without(&ASKING_WORDS),
+            subjects: match mind.is_in_mystery() {
+                true => terms.without(&name_terms(mind.world)),
+                false => terms.clone(),
+            },
+            terms,
             run,
         }
     }
 
-    /// Returns the fact that the line asks for most clearly. Ties go to a fact that is news, then to a secret, then to
-    /// the fact with the longest matching phrase.
-    pub(super) fn asked(
+    pub(super) fn asks_for_any_news(&self) -> bool {
+        self.run.longest_of(&ANY_NEWS).is_some()
+    }
+
+    /// Returns the facts that the line asks for, the clearest first. Ties go to a fact that is news, then to a secret,
+    /// then to the fact with the longest matching phrase.
+    pub(super) fn candidates(
         &self,
         mind: FactMind<'_>,
         witnessed: &[&Arc<Fact>],
         in_mind: &[KnownFact],
-    ) -> Option<KnownFact> {
+    ) -> Vec<(AskingWay, KnownFact)> {
         let by_author = witnessed.iter().filter_map(|fact| {
             let way = self.way_by_author(fact)?;
             // Once a lie is exposed, its question gets the truth.
@@ -112,7 +131,8 @@ impl Inquiry {
         let tellable = by_author.chain(by_words).filter(|(_, known)| {
             !matches!(known.kind, PromptFactKind::Kept | PromptFactKind::OwnDeed)
         });
-        let best = tellable.min_by_key(|(way, known)| {
+        let mut candidates: Vec<_> = tellable.collect();
+        candidates.sort_by_cached_key(|(way, known)| {
             let is_news = !mind.is_known_to_all(known.fact.id);
             Reverse((
                 *way,
@@ -121,7 +141,7 @@ impl Inquiry {
                 self.run.longest_of(&known.fact.asked_by),
             ))
         });
-        best.map(|(_, known)| known)
+        candidates
     }
 
     fn way_by_author(&self, fact: &Fact) -> Option<AskingWay> {
@@ -157,11 +177,15 @@ impl Inquiry {
         } else {
             self.shared_min
         };
-        if shared >= least {
+        // In a mystery, a single word or a name asks for a fact only if the line is about nothing else.
+        let is_coincidence = mind.is_in_mystery()
+            && fact.terms.count_in(&self.subjects) < 2
+            && !self.terms.is_within(&fact.terms);
+        if shared >= least && !is_coincidence {
             return Some(AskingWay::Words(shared));
         }
 
         let is_news = !fact.is_secret() && !mind.is_known_to_all(fact.id);
-        (is_news && self.run.longest_of(&ANY_NEWS).is_some()).then_some(AskingWay::AnyNews)
+        (is_news && self.asks_for_any_news()).then_some(AskingWay::AnyNews)
     }
 }

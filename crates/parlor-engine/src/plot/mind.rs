@@ -104,6 +104,10 @@ impl<'a> FactMind<'a> {
         }));
     }
 
+    pub(super) fn is_in_mystery(self) -> bool {
+        self.world.plot.mystery.is_some()
+    }
+
     /// `None` if the fact must not be in the prompt.
     pub(super) fn kind_of(self, fact: &Fact) -> Option<PromptFactKind> {
         if fact

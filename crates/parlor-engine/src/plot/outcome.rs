@@ -24,6 +24,8 @@ const CANDIDATES_MAX: usize = 3;
 pub struct PlotOutlook {
     pub(super) known: Vec<KnownFact>,
     pub(super) asked: Option<FactId>,
+    /// The fact that the answer must tell, because the player has made a move that can't be misread.
+    pub(super) owed: Option<KnownFact>,
     pub(super) question: TermSet,
     pub(super) retold: Option<Arc<Fact>>,
     pub(super) remarked: Option<Arc<Fact>>,
@@ -97,6 +99,11 @@ impl PlotOutlook {
                 withdrawn_in: None,
             });
         LinePlot(tellings.chain(actions.map(PlotMark::Action)).collect())
+    }
+
+    /// The fact that the answer must tell, and the author's words for it.
+    pub fn owed(&self) -> Option<(&Arc<Fact>, &str)> {
+        self.owed.as_ref().map(|known| (&known.fact, known.words()))
     }
 
     /// The facts that a script has recited.

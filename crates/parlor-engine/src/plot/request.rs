@@ -3,7 +3,7 @@
 //! A scripted action may cost a player something, so a clause counts as a request only if all its words are accounted
 //! for. A request that is missed costs no more than saying it again.
 
-use super::asking::phrases;
+use super::asking::{Phrases, phrases};
 use parlor_model::past_talks::TermRun;
 use std::sync::LazyLock;
 
@@ -11,8 +11,6 @@ use std::sync::LazyLock;
 const OBJECT_WORDS_MAX: usize = 3;
 const SENTENCE_ENDS: [char; 4] = ['.', '!', '?', '\n'];
 const CLAUSE_ENDS: [char; 2] = [',', ';'];
-
-type Phrases = LazyLock<Vec<TermRun>>;
 
 static NEGATIONS: Phrases =
     LazyLock::new(|| phrases("not, never, don't, dont, won't, can't, cannot"));

@@ -3,10 +3,11 @@
 use super::acting::{open_actions, rule_for};
 use super::asking::Inquiry;
 use super::mind::{FactMind, KnownFact};
+use super::mystery::{Interview, SuspectAnswer};
 use super::outcome::PlotOutlook;
 use parlor_model::client::ToolCall;
 use parlor_model::past_talks::RecallCue;
-use parlor_model::plot::{CastCircle, Fact};
+use parlor_model::plot::{CastCircle, Fact, ReactionKind};
 use parlor_model::prompt::{PromptFactKind, PromptPlot};
 use parlor_model::room::RoomLine;
 use parlor_model::text::shorten;
@@ -47,9 +48,19 @@ impl PlotTurn<'_> {
         // Somebody in pain is answered with care, and not with a clue.
         let inquiry = self.said.filter(|_| !prompt.is_gentle());
         let inquiry = inquiry.map(|said| Inquiry::of(said, mind));
-        let asked = inquiry
-            .as_ref()
-            .and_then(|inquiry| inquiry.asked(mind, &witnessed, &known));
+        let interview = Interview {
+            mind,
+            witnessed: &witnessed,
+            in_mind: &known,
+        };
+        let answer = self.said.zip(inquiry.as_ref());
+        let answer = answer.and_then(|(said, inquiry)| answer_to(said, inquiry, interview, prompt));
+        let (asked, owes_fact, reaction) = match answer {
+            Some(SuspectAnswer::Tells { known, is_owed }) => (Some(known), is_owed, None),
+            Some(SuspectAnswer::Reacts(it)) => (None, false, Some(it.in_prompt(mind, prompt))),
+            None => (None, false, None),
+        };
+        let (reaction, words_of_reaction) = reaction.unzip();
         let asked_id = asked.as_ref().map(|asked| asked.fact.id);
         known.retain(|other| Some(other.fact.id) != asked_id);
         known.splice(..0, asked.clone());
@@ -60,7 +71,10 @@ impl PlotTurn<'_> {
             .or(self.said)
             .filter(|_| !prompt.crisis.is_mentioned());
         let actions = said.map_or_else(Vec::new, |_| open_actions(mind, self.allowed));
-        let rule = said.and_then(|said| rule_for(&actions, said, self.event.is_some()));
+        let rule = said.and_then(|said| {
+            let own_words = mind.world.own_words(said);
+            rule_for(&actions, own_words, self.event.is_some())
+        });
         let remarked = inquiry.as_ref().and_then(|_| self.fresh_gossip());
         let words_of_rule =
             rule.and_then(|(_, rule)| rule.says.as_deref().or(self.event.map(|_| NO_WORDS)));
@@ -76,12 +90,15 @@ impl PlotTurn<'_> {
             remark: remarked.as_ref().and_then(|fact| fact.gossip.clone()),
             scripted_words: words_of_rule
                 .map(str::to_owned)
-                .or(asked.as_ref().map(KnownFact::scripted)),
+                .or(asked.as_ref().map(KnownFact::scripted))
+                .or(words_of_reaction.flatten()),
             scripted_call: rule.map(|(action, rule)| ToolCall {
                 name: action.name.clone(),
                 arguments: rule.arguments.to_string(),
                 ..ToolCall::default()
             }),
+            reaction: reaction.filter(|_| rule.is_none()),
+            owes_fact,
             actions,
             event: self.event.map(str::to_owned),
         }));
@@ -94,6 +111,7 @@ impl PlotTurn<'_> {
             has_own_facts: known.iter().any(is_own),
             known,
             asked: asked_id,
+            owed: asked.filter(|_| owes_fact),
             retold: inquiry.as_ref().and_then(|inquiry| inquiry.retold.clone()),
             question: inquiry.map(|inquiry| inquiry.terms).unwrap_or_default(),
             remarked,
@@ -134,6 +152,37 @@ impl PlotTurn<'_> {
                 && hearings().all(|one| one.by.as_ref() != me)
         };
         self.mind.known_to_asker().find(is_fresh).cloned()
+    }
+}
+
+/// What a line gets from a character. Outside a mystery, that is the fact that it asks for, however often it asks.
+fn answer_to<'a>(
+    said: &str,
+    inquiry: &Inquiry,
+    interview: Interview<'a, '_>,
+    prompt: &Prompt,
+) -> Option<SuspectAnswer<'a>> {
+    let mind = interview.mind;
+    if !mind.is_in_mystery() {
+        let candidates = inquiry.candidates(mind, interview.witnessed, interview.in_mind);
+        let (_, known) = candidates.into_iter().next()?;
+        return Some(SuspectAnswer::Tells {
+            known,
+            is_owed: false,
+        });
+    }
+
+    // Narration never becomes a note, so only the talk shows whether it has been recited.
+    let is_recited = |known: &KnownFact| {
+        let mut lines = prompt.memory.iter();
+        known.kind == PromptFactKind::HappenedHere
+            && lines.any(|line| line.text.contains(known.words()))
+    };
+    match interview.answer(said, inquiry)? {
+        SuspectAnswer::Tells { known, .. } if is_recited(&known) => {
+            Some(ReactionKind::NothingNew.into())
+        }
+        answer => Some(answer),
     }
 }
 

@@ -96,7 +96,12 @@ impl RoomRules {
         let present = room.present().map(|member| member.seat);
         let audience = present.filter(hears).collect();
         let to = if said.to.is_empty() {
-            Addressing::of(room, &said.text, said.seat).of_person(room, said.seat)
+            // The names in a mystery's note say whom it is about, and not whom it is put to.
+            let addressing = match self.world.own_words(&said.text) {
+                "" if !said.text.is_empty() => Addressing::to_everyone(),
+                own_words => Addressing::of(room, own_words, said.seat),
+            };
+            addressing.of_person(room, said.seat)
         } else {
             said.to
         };

@@ -6,6 +6,7 @@ mod cards;
 mod generation;
 mod lapses;
 mod mechanics;
+mod mystery;
 mod plot;
 mod posting;
 mod rooms;

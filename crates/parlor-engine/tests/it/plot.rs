@@ -216,6 +216,14 @@ fn small_talk_tells_no_fact_and_secrets_do_not_spread_as_gossip() {
 }
 
 #[test]
+fn outside_a_mystery_asking_again_gets_the_answer_again() {
+    let world = world(PLOT).unwrap();
+    let knows_wheel = after(&world, "And the wheel?", "It broke on Tuesday.");
+    let (plot, _) = ask(&world, "aino", "And the wheel?", &[knows_wheel]);
+    assert_eq!(plot.scripted_words.unwrap(), "The wheel broke on Tuesday.");
+}
+
+#[test]
 fn the_requested_fact_ranks_first_among_thousands() {
     let facts =
         (0..2_000).map(|n| format!("[[facts]]\ntext = \"Sack {n} holds grain of kind k{n}.\"\n"));
@@ -258,7 +266,7 @@ fn a_script_acts_when_it_is_asked_to_and_never_in_a_crisis() {
             .scripted_words
             .is_some()
     };
-    assert!(tells("Was the wheel turning when he died?"));
+    assert!(tells("Was the wheel turning on Tuesday, when he died?"));
     assert!(!tells(
         "My mother died on Tuesday. Who cares about the wheel?"
     ));

@@ -27,6 +27,7 @@ type LanguageMatch<'a> = (&'a Arc<CrisisLanguage>, CrisisMatch);
 impl CrisisHelp {
     /// The danger that `text` speaks of, if any. The person's `earlier` lines help to detect its language.
     pub fn alarm(&self, text: &str, earlier: &[&str]) -> Option<CrisisAlarm<'_>> {
+        let text = self.own_words(text);
         let (letters, matches) = self.harmless.or_find(text, || {
             let letters = Letters::of(text);
             let matches = self.matches(&letters);

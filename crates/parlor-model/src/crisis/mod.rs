@@ -26,6 +26,7 @@ pub use pain::{Pain, PainLanguage, Tact};
 pub use parts::{EARLIER_PARTS_MAX, SentencePain};
 
 use crate::dice::Dice;
+use crate::quotations::Quotations;
 use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
 use letters::Letters;
@@ -75,6 +76,8 @@ pub struct CrisisHelp {
     own: Arc<LanguageSet>,
     /// True in a world that is a story, whose deaths and crimes are not the player's.
     is_story: bool,
+    /// These lines are the author's, so they say nothing about the player who sends them.
+    quotations: Arc<Quotations>,
     harmless: Arc<HarmlessTexts>,
     painless: Arc<HarmlessTexts>,
 }
@@ -99,6 +102,18 @@ impl CrisisHelp {
             is_story: true,
             ..Self::default()
         }
+    }
+
+    #[must_use]
+    pub(crate) fn ignoring(self, quotations: Quotations) -> Self {
+        Self {
+            quotations: Arc::new(quotations),
+            ..self
+        }
+    }
+
+    pub(crate) fn own_words<'a>(&self, line: &'a str) -> &'a str {
+        self.quotations.own_words(line)
     }
 
     /// Adds a language from the text of a file: a new one, or an override of a known one.
@@ -173,6 +188,7 @@ impl CrisisHelp {
 
     /// The pain that `text` tells of or hints at, short of a crisis.
     fn lesser_pain(&self, text: &str) -> Option<Pain> {
+        let text = self.own_words(text);
         self.painless.or_find(text, || {
             let letters = Letters::of(text);
             let candidates = self.sets().into_iter().flat_map(|set| {

@@ -23,6 +23,11 @@ impl TermSet {
         )
     }
 
+    /// True if there is at least one term, and all of them are also in `other`.
+    pub fn is_within(&self, other: &Self) -> bool {
+        !self.0.is_empty() && self.count_in(other) == self.0.len()
+    }
+
     /// Counts the terms that are also in `other`.
     pub fn count_in(&self, other: &Self) -> usize {
         self.0.iter().filter(|term| other.has(**term)).count()

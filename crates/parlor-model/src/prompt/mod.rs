@@ -6,7 +6,7 @@ mod plot;
 
 pub use card::lore_for;
 pub use memories::{MemorySource, PromptMemories, RecalledLine};
-pub use plot::{PromptFact, PromptFactKind, PromptPlot};
+pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction};
 
 use crate::card::lore::Lore;
 use crate::chat_task::ChatTask;
@@ -232,6 +232,11 @@ impl Prompt {
     /// True if the line must be gentle: somebody is in crisis, or has just told of something painful.
     pub fn is_gentle(&self) -> bool {
         self.crisis.is_mentioned() || matches!(self.tact, Tact::Consoling(_))
+    }
+
+    /// How a suspect in a mystery answers a line that gets no new fact.
+    pub fn reaction(&self) -> Option<&PromptReaction> {
+        self.plot.as_ref()?.reaction.as_ref()
     }
 
     /// Adjusts the prompt for a line that is not a reply. The person's last line has already been answered, so it now

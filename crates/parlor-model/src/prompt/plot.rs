@@ -1,7 +1,7 @@
 //! The facts that a speaker knows and the actions that they can take.
 
 use crate::client::ToolCall;
-use crate::world::plot::WorldAction;
+use crate::world::plot::{ReactionKind, WorldAction};
 use std::sync::Arc;
 
 /// The plot's part of a prompt. It never contains a secret that a listener may not be told yet.
@@ -19,6 +19,21 @@ pub struct PromptPlot {
     /// What a script says in place of its own line, and what it does.
     pub scripted_words: Option<String>,
     pub scripted_call: Option<ToolCall>,
+    /// In a mystery: how the speaker answers a line that gets no new fact.
+    pub reaction: Option<PromptReaction>,
+    /// In a mystery: true if the player has made a move that must get the fact that is asked for.
+    pub owes_fact: bool,
+}
+
+#[derive(Debug, Clone)]
+pub struct PromptReaction {
+    pub kind: ReactionKind,
+    /// The author's own words for this suspect and this note.
+    pub reply: Option<String>,
+    /// The key of the world's answers from which a script takes its words, if there are any.
+    pub answers: Option<&'static str>,
+    /// The name of the other suspect whom the line accuses.
+    pub other: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with its description for authors.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 63] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 73] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -73,6 +73,16 @@ pub const SHARED_QUESTIONS: [(&str, &str); 63] = [
     ("unwritten", "Any other question about the character. Default: the answers to unknown."),
     ("unknown", "Any other question. It may be about something serious, so the character should only admit that it has no answer."),
     ("listening", "Any other line. It may be about something serious, so the answer should not praise, urge or mock."),
+    ("note-own", "In a mystery: the player puts a note to the suspect who told it. Default, here and for the keys below: plain sentences."),
+    ("note-lie", "In a mystery: the note is the suspect's own lie, which is not exposed yet. Default: the answers to note-own, which don't give the lie away."),
+    ("note-exposed", "In a mystery: the note is the suspect's own lie, and the player has heard the truth."),
+    ("note-witnessed", "In a mystery: the suspect has witnessed what somebody else has already told the player."),
+    ("note-about-me", "In a mystery: the note names the suspect, who has not witnessed it."),
+    ("note-news", "In a mystery: the suspect knows nothing about the note at first hand."),
+    ("note-not-enough", "In a mystery: one of the suspect's secrets needs the note, and something else besides."),
+    ("nothing-new", "In a mystery: the suspect has told all that they can on the subject."),
+    ("accused", "In a mystery: a line accuses the suspect. The case is still open, so the answer must not confess."),
+    ("other-accused", "In a mystery: a line accuses another suspect, who is #other#."),
 ];
 
 /// The start of the key that answers a question about another character: `about-ross`.

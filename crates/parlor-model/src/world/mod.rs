@@ -322,6 +322,11 @@ impl World {
         self.phrases_of_pain().tact(lines)
     }
 
+    /// The part of a person's line that is not a note or a question of the world's mystery.
+    pub fn own_words<'a>(&self, line: &'a str) -> &'a str {
+        self.crisis_phrases.own_words(line)
+    }
+
     fn phrases_of_pain(&self) -> &CrisisHelp {
         &self.crisis_phrases
     }

@@ -59,6 +59,21 @@ pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> 
     if plot.hides_more {
         rows.push("There is something else that you hide. If you are pressed, evade, and make nothing up.".to_owned());
     }
+    if let Some(fact) = facts.iter().find(|fact| fact.is_asked && plot.owes_fact) {
+        rows.push(format!(
+            "Tell them this now, as yourself and with its details: \"{}\"",
+            data::quoted(&fact.text, names)
+        ));
+    }
+    if let Some(reaction) = &plot.reaction {
+        rows.push(match &reaction.reply {
+            Some(reply) => format!(
+                "Answer to this effect, and add nothing: \"{}\"",
+                data::quoted(reply, names)
+            ),
+            None => reaction.kind.instruction().to_owned(),
+        });
+    }
     if let Some(remark) = &plot.remark {
         rows.push(format!(
             "Gossip has reached you. Begin with a remark like: \"{}\"",

@@ -75,6 +75,13 @@ impl Addressing {
         found
     }
 
+    pub(super) fn to_everyone() -> Self {
+        Self {
+            everyone: Some(ToEveryone::Called),
+            ..Self::default()
+        }
+    }
+
     /// A person's addressees: those called directly, or else the first named character who is at the table, or else
     /// everyone, if they are asked.
     pub(super) fn of_person(self, room: &Room, person: SeatNumber) -> Vec<SeatNumber> {

@@ -4,6 +4,7 @@ use super::context::CheckContext;
 use crate::crisis::CrisisHelp;
 use crate::spelling::shorten;
 use crate::world::file::WorldFile;
+use crate::world::plot::{Quotations, derived_question};
 use std::sync::Arc;
 
 /// The maximum size of a file, in bytes.
@@ -29,7 +30,19 @@ pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisH
             context.report(at, format!("'{}': {sentence}", shorten(path)));
         }
     }
-    Arc::new(help)
+    Arc::new(help.ignoring(quotations(file)))
+}
+
+/// The notes and questions of a mystery. Other worlds have none.
+fn quotations(file: &WorldFile) -> Quotations {
+    let Some(mystery) = &file.mystery else {
+        return Quotations::default();
+    };
+    let of_facts = file.facts.iter().flat_map(|fact| {
+        let derived = derived_question(&fact.text, &fact.asked_by);
+        [Some(fact.text.clone()), fact.question.clone(), derived]
+    });
+    Quotations::new(of_facts.flatten().chain(mystery.questions.iter().cloned()))
 }
 
 fn read(context: &CheckContext<'_>, path: &str, help: &mut CrisisHelp) -> Result<(), Vec<String>> {

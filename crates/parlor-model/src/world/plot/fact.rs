@@ -2,9 +2,10 @@
 
 use super::CastCircle;
 use crate::past_talks::{TermRun, TermSet};
-use crate::{Character, FactId};
+use crate::{Character, FactId, Slug};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 pub const FACT_CHARS_MAX: usize = 1_000;
 /// The maximum number of facts in a world file. The same number may be posted in addition.
@@ -27,6 +28,20 @@ pub struct Fact {
     pub covers: Option<FactId>,
     /// What somebody remarks to a person after hearing it as gossip.
     pub gossip: Option<String>,
+    /// What suspects in a mystery answer when it is put to them as a note.
+    pub replies: BTreeMap<Slug, String>,
+    pub question: FactQuestion,
+}
+
+/// The question that a mystery offers for a fact.
+#[derive(Debug, Clone, Default)]
+pub struct FactQuestion {
+    /// `None` if the author has written none, and none can be derived.
+    pub text: Option<String>,
+    /// False if it was derived from the phrases that ask for the fact.
+    pub is_authored: bool,
+    /// The facts that a player must know before it is offered.
+    pub after: Vec<FactId>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -59,6 +74,8 @@ impl Fact {
             asked_by: Vec::new(),
             covers: None,
             gossip: None,
+            replies: BTreeMap::new(),
+            question: FactQuestion::default(),
         }
     }
 

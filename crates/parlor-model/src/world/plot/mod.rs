@@ -9,18 +9,24 @@ mod book;
 mod circle;
 mod fact;
 mod playthrough;
+mod question;
+mod reaction;
 pub mod tables;
 
 pub use self::action::{ActionRule, WorldAction};
 pub use self::book::FactBook;
 pub use self::circle::{CastCircle, CircleMember, CircleNames};
 pub use self::fact::{
-    FACT_CHARS_MAX, FACTS_MAX, Fact, FactPoster, FactSecrecy, PersonCondition, PostedFact,
+    FACT_CHARS_MAX, FACTS_MAX, Fact, FactPoster, FactQuestion, FactSecrecy, PersonCondition,
+    PostedFact,
 };
 pub use self::playthrough::{
     AbandonedSpan, PLAYTHROUGH_FACTS_MAX, Playthrough, PlaythroughChange, PlaythroughFact,
     PlaythroughFull,
 };
+pub(crate) use self::question::derived_question;
+pub use self::reaction::ReactionKind;
+pub use crate::quotations::Quotations;
 pub use crate::session::line_plot::{LinePlot, PlotMark, TakenAction, Telling};
 
 use crate::room::{RoomLine, SeatNumber};

@@ -4,6 +4,7 @@ use super::FACT_CHARS_MAX;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// A fact about the world, and who knows it.
 #[derive(Debug, Clone, Default, Deserialize, JsonSchema)]
@@ -41,6 +42,16 @@ pub struct FactTable {
     /// talks.
     #[schemars(with = "String", length(min = 1, max = FACT_CHARS_MAX))]
     pub gossip: Option<String>,
+    /// In a mystery: what a suspect answers when a player puts this fact to them and it opens no secret, by the
+    /// suspect's slug or name. Anybody who knows the fact can get the reply, so it must not give a secret away.
+    pub replies: BTreeMap<String, String>,
+    /// In a mystery: a question that gets this fact, and that the page offers as a button while it can be told.
+    /// Default: for a fact that none of the mystery's questions reaches, one is derived from asked_by.
+    #[schemars(with = "String", length(min = 1, max = 200))]
+    pub question: Option<String>,
+    /// In a mystery: the ids of facts that a player must know before the question for this fact is offered.
+    #[schemars(length(max = 100))]
+    pub question_after: Vec<String>,
 }
 
 /// A condition on a person. All of its parts must hold.
@@ -112,7 +123,7 @@ pub struct MysteryTable {
     /// What a player knows at the start.
     #[schemars(length(min = 1, max = 4000))]
     pub briefing: String,
-    /// Questions that the page offers a player.
+    /// Questions that the page offers a player, for as long as they get something new from a suspect.
     #[schemars(length(max = 12))]
     pub questions: Vec<String>,
     /// Who did it: a slug or name.

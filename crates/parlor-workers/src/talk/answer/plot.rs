@@ -31,12 +31,13 @@ pub(super) struct AnswerPlot {
 
 impl AnswerPlot {
     /// The facts that an answer revealed and the actions that it took. A model's answer counts as revealing a fact only
-    /// if the model confirms that, so in doubtful cases a secret stays hidden.
+    /// if the model confirms that, so in doubtful cases a secret stays hidden. If it has left out a fact that the player
+    /// is owed, the author's words for that fact are added to it.
     pub(super) async fn outcome(
         &self,
         model: Option<&dyn ChatModel>,
         prompt: &Prompt,
-        said: &Utterance,
+        said: &mut Utterance,
     ) -> LinePlot {
         let Some(model) = model.filter(|_| !said.fallback) else {
             return self
@@ -56,6 +57,16 @@ impl AnswerPlot {
             if timeout_at(deadline, model.confirms(prompt, question)).await == Ok(Some(true)) {
                 told.push(fact);
             }
+        }
+
+        if let Some((fact, words)) = self.outlook.owed()
+            && told.iter().all(|one| one.id != fact.id)
+        {
+            if !said.text.contains(words) {
+                said.text.push(' ');
+                said.text.push_str(words);
+            }
+            told.push(fact.clone());
         }
         self.outlook.outcome(&self.scene, said, &told)
     }
@@ -270,6 +281,11 @@ impl Answerer {
         let is_here = |talk| talk == context.room.id;
         if is_isolated(world, context.room) {
             lines.retain(|found| is_here(found.talk));
+        }
+        if world.plot.mystery.is_some() {
+            // Otherwise, a new version of a line would only say that its fact has been told.
+            let is_rewritten = |found: &CaseLine| Some(found.line.id) == context.turn.rewrites;
+            lines.retain(|found| !(is_here(found.talk) && is_rewritten(found)));
         }
         if lines.iter().any(|found| !is_here(found.talk)) {
             let people = std::iter::once(person).collect();

@@ -78,6 +78,8 @@ impl PreparedAnswer {
         pieces: Option<mpsc::Sender<String>>,
     ) -> Result<Utterance, CompletionError> {
         let name = &self.prompt.speaker.dialect;
+        let may_add_words = self.prompt.plot.as_ref().is_some_and(|plot| plot.owes_fact);
+        let later_pieces = pieces.clone().filter(|_| may_add_words);
         let speaking = async {
             match (self.runtime.dialects.get(name), pieces) {
                 (Some(dialect), Some(pieces)) => {
@@ -102,7 +104,12 @@ impl PreparedAnswer {
 
         said.verdict.clone_from(&self.verdict);
         if let Some(plot) = &self.plot {
-            said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &said)).await;
+            let shown = said.text.len();
+            said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;
+            if let Some(pieces) = later_pieces.filter(|_| said.text.len() > shown) {
+                // If nobody reads along, the whole line still has these words.
+                let _ = pieces.send(said.text[shown..].to_owned()).await;
+            }
         }
         let is_answered = said.trouble.is_none() || said.is_cut;
         if let Some(trace) = self.trace.as_ref().filter(|_| is_answered) {

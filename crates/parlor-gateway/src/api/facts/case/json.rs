@@ -4,10 +4,18 @@ use chrono::{DateTime, Utc};
 use parlor_engine::plot::{FactHearing, PlayerCase};
 use parlor_model::plot::{Fact, Mystery};
 use parlor_model::{FactId, Slug, World};
+use parlor_talks::CaseLeads;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 use uuid::Uuid;
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct CaseQuery {
+    /// The chat or room to which `topics` and `accusing` refer. Default: your latest.
+    pub(super) talk: Option<Uuid>,
+}
 
 /// Whom you accuse.
 #[derive(Debug, Deserialize, ToSchema)]
@@ -26,6 +34,31 @@ pub(crate) struct CaseShape {
     /// Null until you have accused somebody.
     #[schema(required = true)]
     verdict: Option<CaseVerdict>,
+    /// In a mystery, what you can ask each suspect. Empty in other worlds.
+    topics: Vec<SuspectTopics>,
+    /// Null unless your latest line accuses somebody while your case is open.
+    #[schema(required = true)]
+    accusing: Option<TypedAccusation>,
+}
+
+/// The topics that are open with one suspect.
+#[derive(Debug, Serialize, ToSchema)]
+struct SuspectTopics {
+    /// The suspect's slug.
+    character: String,
+    /// Send one of them unchanged. Each gets something new, except for a compliment, which wins trust.
+    lines: Vec<String>,
+}
+
+/// An accusation that you have said, but not made. To make it, use `POST /me/cases/{world}/accusation`.
+#[derive(Debug, Serialize, ToSchema)]
+struct TypedAccusation {
+    /// The id of your line.
+    line: Uuid,
+    /// The slug of the suspect whom it accuses.
+    character: String,
+    /// Their name.
+    name: String,
 }
 
 /// A fact that you were told.
@@ -87,7 +120,12 @@ struct SecretTelling {
 
 impl CaseShape {
     /// `facts` has those that the person has learned, and that are not withdrawn.
-    pub(super) fn of(world: &World, facts: &HashMap<FactId, Fact>, case: &PlayerCase) -> Self {
+    pub(super) fn of(
+        world: &World,
+        facts: &HashMap<FactId, Fact>,
+        case: &PlayerCase,
+        leads: CaseLeads,
+    ) -> Self {
         let learned = |id: &FactId| {
             let fact = facts.get(id)?;
             let first = case.hearings(*id).first()?;
@@ -101,11 +139,23 @@ impl CaseShape {
             })
         };
 
+        let topics = leads.topics.into_iter().map(|(slug, lines)| SuspectTopics {
+            character: address_of(world, &slug),
+            lines,
+        });
+        let accusing = leads.accusing.map(|(line, slug)| TypedAccusation {
+            line: line.0,
+            character: address_of(world, &slug),
+            name: name_of(world, &slug),
+        });
+
         let closed = world.plot.mystery.as_ref().zip(case.accused());
         Self {
             facts: case.learned().iter().filter_map(learned).collect(),
             verdict: closed
                 .map(|(mystery, accused)| CaseVerdict::of(world, mystery, accused, case)),
+            topics: topics.collect(),
+            accusing,
         }
     }
 }
@@ -150,4 +200,9 @@ fn name_of(world: &World, slug: &Slug) -> String {
     world
         .character(slug)
         .map_or_else(|| slug.to_string(), |me| me.name.to_string())
+}
+
+fn address_of(world: &World, slug: &Slug) -> String {
+    let character = world.character(slug);
+    character.map_or(slug, |me| me.address()).to_string()
 }

@@ -2,10 +2,10 @@
 
 mod json;
 
-use self::json::{Accusation, CaseShape};
+use self::json::{Accusation, CaseQuery, CaseShape};
 use crate::access::Viewer;
 use crate::auth::Person;
-use crate::extract::{JsonBody, Path};
+use crate::extract::{JsonBody, Path, Query};
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -13,16 +13,17 @@ use axum::extract::State;
 use parlor_engine::plot::PlayerCase;
 use parlor_model::plot::{CastCircle, Fact, PlotMark};
 use parlor_model::room::{MemberStanding, RoomLine};
-use parlor_model::{Character, MessageId, World};
+use parlor_model::{Character, ConversationId, MessageId, World};
 use parlor_ports::playthroughs::WorldPlayer;
 use parlor_talks::StoredTalk;
 use std::collections::HashMap;
 
 /// What you have found out
 ///
-/// The facts that you were told in your chats and rooms in this world, and those that its game has given you.
+/// The facts that you were told in your chats and rooms in this world, and those that its game has given you. In a
+/// mystery, it also has the topics that are open, and the suspect whom your latest line accuses.
 #[utoipa::path(get, path = "/me/cases/{world}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
-    params(("world" = String, Path, description = "Slug of the world.")),
+    params(("world" = String, Path, description = "Slug of the world."), CaseQuery),
     responses(
         (status = 200, body = CaseShape, description = "Your case."),
         (status = 404, description = "`unknown_world`"),
@@ -31,9 +32,10 @@ pub(crate) async fn read_case(
     person: Person,
     State(app): State<AppState>,
     Path(world): Path<String>,
+    Query(query): Query<CaseQuery>,
 ) -> Result<Json<CaseShape>, Problem> {
     let world = app.world(&world)?;
-    case_response(&app, &world, &person).await
+    case_response(&app, &world, &person, query.talk.map(ConversationId)).await
 }
 
 /// Accuse somebody
@@ -64,7 +66,7 @@ pub(crate) async fn accuse(
 
     let (case, _) = app.talks.case(&player_of(&world, &person)).await?;
     if case.accused().is_some() {
-        return case_response(&app, &world, &person).await;
+        return case_response(&app, &world, &person, None).await;
     }
     if case.learned().len() < mystery.facts_min {
         let detail = format!(
@@ -84,7 +86,7 @@ pub(crate) async fn accuse(
     let accused = Viewer::from(person.clone())
         .find_named(&world, &body.character)
         .ok_or_else(unknown)?;
-    let talk = talk_with(&app, &case, accused, &person).await?;
+    let talk = talk_with(&app, &world, &case, accused, &person).await?;
 
     let text = format!("{} stands accused.", accused.name);
     let mut line = RoomLine::narration(MessageId((app.ids)()), text, app.clock.now());
@@ -97,7 +99,7 @@ pub(crate) async fn accuse(
         .narrate(&talk, line, &CastCircle::everybody())
         .await?;
 
-    case_response(&app, &world, &person).await
+    case_response(&app, &world, &person, None).await
 }
 
 fn player_of(world: &World, person: &Person) -> WorldPlayer {
@@ -111,8 +113,12 @@ async fn case_response(
     app: &AppState,
     world: &World,
     person: &Person,
+    talk: Option<ConversationId>,
 ) -> Result<Json<CaseShape>, Problem> {
-    let (case, playthrough) = app.talks.case(&player_of(world, person)).await?;
+    let player = player_of(world, person);
+    let (case, playthrough) = app.talks.case(&player).await?;
+    let leads = app.talks.leads(world, &player, (&case, &playthrough), talk);
+    let leads = leads.await?;
 
     let mut facts = HashMap::new();
     for id in case.learned() {
@@ -129,13 +135,14 @@ async fn case_response(
             .and_then(|own| own.as_fact(in_world.as_ref()));
         facts.extend(own.or(in_world).map(|fact| (*id, fact)));
     }
-    Ok(Json(CaseShape::of(world, &facts, &case)))
+    Ok(Json(CaseShape::of(world, &facts, &case, leads)))
 }
 
 /// Finds the talk in which to make the accusation: the latest one in which the accused has told the
-/// person something, and in which the person still has a seat.
+/// person something, and in which the person still has a seat, or else the latest in which both have one.
 async fn talk_with(
     app: &AppState,
+    world: &World,
     case: &PlayerCase,
     accused: &Character,
     person: &Person,
@@ -159,11 +166,13 @@ async fn talk_with(
         }
     }
 
-    Err(Problem::refused(
-        "too_early",
-        format!(
-            "{} has told you nothing yet: question them first",
+    let player = player_of(world, person);
+    let talk = app.talks.talk_with_suspect(&player, accused).await?;
+    talk.ok_or_else(|| {
+        let detail = format!(
+            "you have not talked with {} yet: question them first",
             accused.name
-        ),
-    ))
+        );
+        Problem::refused("too_early", detail)
+    })
 }

@@ -1,10 +1,13 @@
 //! Checks `[[facts]]`.
 
 use super::PlotCheck;
-use crate::FactId;
+use crate::json_schema::escape;
 use crate::world::plot::tables::FactTable;
-use crate::world::plot::{Fact, FactSecrecy};
-use std::collections::{HashMap, HashSet};
+use crate::world::plot::{
+    CircleMember, FACT_CHARS_MAX, Fact, FactQuestion, FactSecrecy, derived_question,
+};
+use crate::{FactId, Slug};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 impl PlotCheck<'_> {
     pub(super) fn facts(&self) -> Vec<Fact> {
@@ -68,7 +71,45 @@ impl PlotCheck<'_> {
                 .as_ref()
                 .and_then(|name| self.covered(table, name, &at("covers"))),
             gossip: table.gossip.clone(),
+            replies: self.replies(table, &at("replies")),
+            question: self.question(table, &at("question_after")),
             ..Fact::new(self.id_of(index), text.to_owned(), known_by)
+        }
+    }
+
+    fn replies(&self, table: &FactTable, at: &str) -> BTreeMap<Slug, String> {
+        let replies = table.replies.iter().filter_map(|(name, reply)| {
+            let at = format!("{at}/{}", escape(name));
+            if reply.trim().is_empty() || reply.chars().count() > FACT_CHARS_MAX {
+                let help = format!("write between 1 and {FACT_CHARS_MAX} characters");
+                self.context
+                    .report_with_help(&at, "the reply is empty or too long", &help);
+            }
+
+            let CircleMember::Character(slug) = self.member(name, &at)? else {
+                let help = "name one of the cast";
+                self.context
+                    .report_with_help(&at, "a reply belongs to one character", help);
+                return None;
+            };
+            Some((slug, reply.trim().to_owned()))
+        });
+        replies.collect()
+    }
+
+    fn question(&self, table: &FactTable, at: &str) -> FactQuestion {
+        let numbered = table.question_after.iter().enumerate();
+        let after =
+            numbered.filter_map(|(index, name)| self.fact_named(name, &format!("{at}/{index}")));
+        let authored = table.question.as_deref().map(str::trim);
+        let derived = || {
+            let mystery = self.file.mystery.as_ref();
+            mystery.and_then(|_| derived_question(&table.text, &table.asked_by))
+        };
+        FactQuestion {
+            text: authored.map(str::to_owned).or_else(derived),
+            is_authored: authored.is_some(),
+            after: after.map(|index| self.id_of(index)).collect(),
         }
     }
 

@@ -1,0 +1,141 @@
+//! Recognises a typed accusation. It only leads to the question whether the player means it, and closes nothing.
+
+use crate::plot::asking::{Phrases, phrases};
+use crate::plot::names::{SuspectNames, TITLES};
+use parlor_model::past_talks::TermRun;
+use parlor_model::words::{self, is_filler};
+use parlor_model::{Character, World};
+use std::sync::LazyLock;
+
+/// A sentence with one of these denies, supposes or reports.
+static DOUBTS: Phrases = LazyLock::new(|| {
+    phrases(
+        "not, never, don't, didn't, can't, isn't, wasn't, if, unless, whether, maybe, perhaps, suppose, says, said, \
+         doubt, or",
+    )
+});
+/// Words that may come before an accusation.
+static OPENINGS: Phrases = LazyLock::new(|| {
+    phrases(
+        "i think, i know, i believe, i am sure, i'm sure, i put it to you, that, so, and, but, then, now, well, \
+         clearly, obviously, admit, admit it, confess",
+    )
+});
+/// These are followed by the accused.
+static CHARGES: Phrases = LazyLock::new(|| {
+    phrases(
+        "i accuse, i hereby accuse, i am accusing, i'm accusing, i want to accuse, i would like to accuse, \
+         i'd like to accuse, accuse, i arrest, i hereby arrest, i am arresting, i'm arresting, arrest, i charge, \
+         i am charging, i'm charging, the murderer is, the murderer was, the killer is, the killer was, \
+         the culprit is, the culprit was, it was, it must be, it must have been, it has to be",
+    )
+});
+static CRIMES: Phrases =
+    LazyLock::new(|| phrases("murder, killing, death, crime, theft, did it, all along, poisoning"));
+static YOU: Phrases = LazyLock::new(|| phrases("you, you're"));
+static LINKS: Phrases = LazyLock::new(|| {
+    phrases("is, are, was, were, must be, must have, have, has, the one who, the, a, our, my")
+});
+/// These follow the accused, and end the clause.
+static VERDICTS: Phrases = LazyLock::new(|| {
+    phrases("did it, done it, murderer, murderess, killer, culprit, thief, guilty, under arrest")
+});
+/// These follow the accused, and are followed by the victim.
+static DEEDS: Phrases = LazyLock::new(|| {
+    phrases("killed, murdered, poisoned, stabbed, shot, strangled, drowned, committed, stole")
+});
+static BEFORE_VICTIM: Phrases = LazyLock::new(|| phrases("the, your, his, own, poor, old"));
+static VICTIMS: Phrases = LazyLock::new(|| {
+    phrases("him, her, them, victim, man, woman, husband, wife, uncle, aunt, murder, crime")
+});
+
+#[derive(Debug, Clone, Copy)]
+pub enum LineAccusation<'a> {
+    /// "You killed him."
+    Addressee,
+    /// "Quill did it."
+    Named(&'a Character),
+}
+
+impl<'a> LineAccusation<'a> {
+    /// Returns `None` for any other line, which includes questions, denials and the notes of the mystery.
+    pub fn of(world: &'a World, line: &str) -> Option<Self> {
+        let mystery = world.plot.mystery.as_ref()?;
+        let line = without_stops_after_titles(world.own_words(line));
+        let sentences = line.split_inclusive(['.', '!', '?', '\n']);
+        let stated = sentences.filter(|sentence| {
+            !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()
+        });
+        let clauses = stated.flat_map(|sentence| sentence.split([',', ';', ':', '—']));
+        let clauses: Vec<_> = clauses
+            .map(|clause| without(TermRun::of(clause), &OPENINGS))
+            .filter(may_accuse)
+            .collect();
+        if clauses.is_empty() {
+            return None;
+        }
+
+        let named = world
+            .public_cast()
+            .map(|one| (Self::Named(one), SuspectNames::of(world, one).0));
+        let mut candidates = named.chain([(Self::Addressee, YOU.to_vec())]);
+        let found = candidates.find(|(_, names)| {
+            let mut clauses = clauses.iter();
+            clauses.any(|clause| accuses(clause, names, &mystery.briefing))
+        });
+        found.map(|(accusation, _)| accusation)
+    }
+}
+
+/// A quick test that spares most lines the work of collecting the suspects' names.
+fn may_accuse(clause: &TermRun) -> bool {
+    let mut lists = [&CHARGES, &VERDICTS, &DEEDS].into_iter();
+    lists.any(|list| clause.longest_of(list).is_some())
+}
+
+fn accuses(clause: &TermRun, names: &[TermRun], briefing: &str) -> bool {
+    // "I accuse you of lying" is about something else.
+    let is_about_crime =
+        |rest: &TermRun| rest.word_count() == 0 || rest.longest_of(&CRIMES).is_some();
+    if let Some(charged) = clause.strip_one_of(&CHARGES) {
+        let rest = after_name(&charged, names);
+        return rest.is_some_and(|rest| is_about_crime(&rest));
+    }
+
+    let Some(rest) = after_name(clause, names).map(|rest| without(rest, &LINKS)) else {
+        return false;
+    };
+    let is_verdict = rest.strip_one_of(&VERDICTS);
+    let victim = rest.strip_one_of(&DEEDS);
+    is_verdict.is_some_and(|rest| is_about_crime(&rest))
+        || victim.is_some_and(|rest| is_victim(&without(rest, &BEFORE_VICTIM), briefing))
+}
+
+/// The words after the name that a text begins with. A name may come in parts: "Dr Felix" and "Quill".
+fn after_name(text: &TermRun, names: &[TermRun]) -> Option<TermRun> {
+    text.strip_one_of(names).map(|rest| without(rest, names))
+}
+
+/// True if the words begin with somebody or something that the case could be about.
+fn is_victim(words: &TermRun, briefing: &str) -> bool {
+    let briefed = words::query(briefing);
+    let briefed = briefed.iter().filter(|word| !is_filler(word));
+    let known = briefed.map(String::as_str).chain(TITLES);
+    let known: Vec<_> = known.map(TermRun::of).collect();
+    words.strip_one_of(&VICTIMS).is_some() || words.strip_one_of(&known).is_some()
+}
+
+fn without(mut words: TermRun, leading: &[TermRun]) -> TermRun {
+    while let Some(rest) = words.strip_one_of(leading).filter(|rest| *rest != words) {
+        words = rest;
+    }
+    words
+}
+
+/// The stop in "Dr. Quill" ends no sentence.
+fn without_stops_after_titles(line: &str) -> String {
+    let titles = ["dr", "mr", "mrs", "ms"].into_iter();
+    titles.fold(line.to_lowercase(), |line, title| {
+        line.replace(&format!("{title}. "), &format!("{title} "))
+    })
+}

@@ -1,0 +1,225 @@
+//! How suspects in a mystery answer a player.
+//!
+//! A player has moves that can't be misread: the exact text of a note, and that of an offered question. Any other line
+//! is matched by its words. Either way, the suspect tells a fact that is new to the player, or has a [`ReactionKind`], so
+//! nothing is told twice.
+
+mod accusation;
+mod topics;
+mod wording;
+
+pub use self::accusation::LineAccusation;
+pub use self::topics::OpenTopics;
+
+use super::asking::{AskingWay, Inquiry};
+use super::mind::{FactMind, KnownFact};
+use super::names::SuspectNames;
+use crate::treatment::Treatment;
+use parlor_model::Character;
+use parlor_model::plot::{Fact, Quotations, ReactionKind};
+use parlor_model::prompt::PromptFactKind;
+use std::sync::Arc;
+
+/// A line refers to a note if it has this many of the note's words, not counting names.
+const ALLUDING_WORDS_MIN: usize = 2;
+
+pub(super) enum SuspectAnswer<'a> {
+    Tells {
+        known: KnownFact,
+        /// True if the line is a move that can't be misread.
+        is_owed: bool,
+    },
+    Reacts(SuspectReaction<'a>),
+}
+
+pub(super) struct SuspectReaction<'a> {
+    kind: ReactionKind,
+    /// The author's reply to the note that was put to the suspect.
+    reply: Option<&'a str>,
+    /// The other suspect whom the line accuses.
+    other: Option<&'a Character>,
+}
+
+impl From<ReactionKind> for SuspectAnswer<'_> {
+    fn from(kind: ReactionKind) -> Self {
+        Self::Reacts(SuspectReaction {
+            kind,
+            reply: None,
+            other: None,
+        })
+    }
+}
+
+/// A suspect who is being questioned.
+#[derive(Clone, Copy)]
+pub(super) struct Interview<'a, 'b> {
+    pub(super) mind: FactMind<'a>,
+    pub(super) witnessed: &'b [&'a Arc<Fact>],
+    pub(super) in_mind: &'b [KnownFact],
+}
+
+impl<'a> Interview<'a, '_> {
+    /// Returns `None` if the line has nothing to do with the case.
+    pub(super) fn answer(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
+        let mut notes = self.mind.known_to_asker();
+        if let Some(note) = notes.find(|note| Quotations::is_quoted(&note.text, line)) {
+            return Some(self.confronted(note, true));
+        }
+
+        let offered = self.offered(line);
+        if let Some(known) = offered.iter().find(|known| self.is_news(known)) {
+            return Some(SuspectAnswer::Tells {
+                known: known.clone(),
+                is_owed: true,
+            });
+        }
+
+        if let Some(accusation) = LineAccusation::of(self.mind.world, line) {
+            return Some(self.accused(accusation));
+        }
+        match self.by_words(line, inquiry) {
+            answer @ Some(SuspectAnswer::Tells { .. }) => answer,
+            Some(SuspectAnswer::Reacts(_)) | None if !offered.is_empty() => {
+                Some(self.nothing_new(offered.iter()).into())
+            }
+            answer => answer,
+        }
+    }
+
+    fn by_words(self, line: &str, inquiry: &Inquiry) -> Option<SuspectAnswer<'a>> {
+        let mut firsthand = inquiry.candidates(self.mind, self.witnessed, self.in_mind);
+        firsthand.retain(|(_, known)| known.kind != PromptFactKind::Hearsay);
+        let best = firsthand.first();
+        let note = self.alluded(inquiry);
+        let shared = |fact: &Fact| fact.terms.count_in(&inquiry.subjects);
+        let of_note = note.map_or(0, |note| shared(note));
+
+        let news = firsthand.iter().find(|(way, known)| {
+            // A question whose subject is used up gets no unrelated news instead.
+            let is_specific = matches!(way, AskingWay::Words(words) if *words > 1);
+            let is_as_clear = best.is_some_and(|(clearest, _)| way == clearest);
+            // "Cora says that you owed him four hundred pounds" doesn't ask about Cora.
+            let is_beside_note = of_note > ALLUDING_WORDS_MIN
+                && of_note > shared(&known.fact)
+                && !known.fact.is_secret();
+            self.is_news(known) && (is_as_clear || is_specific) && !is_beside_note
+        });
+        if let Some((_, known)) = news {
+            let mystery = self.mind.world.plot.mystery.iter();
+            let mut questions = mystery.flat_map(|mystery| &mystery.questions);
+            return Some(SuspectAnswer::Tells {
+                known: known.clone(),
+                is_owed: questions.any(|question| Quotations::is_quoted(question, line)),
+            });
+        }
+
+        let is_question = line.contains('?');
+        if !is_question && Treatment::of(line, &self.mind.me.name) == Some(Treatment::Kind) {
+            return Some(ReactionKind::Praised.into());
+        }
+        if let Some(note) = note {
+            let answer = self.confronted(note, false);
+            let has_more = match &answer {
+                SuspectAnswer::Tells { .. } => true,
+                SuspectAnswer::Reacts(reaction) => reaction.reply.is_some(),
+            };
+            let is_used_up = best.is_some_and(|(_, known)| !self.is_news(known));
+            if has_more || !(is_question && is_used_up) {
+                return Some(answer);
+            }
+        }
+
+        let asked = firsthand.iter().map(|(_, known)| known);
+        (best.is_some() || inquiry.asks_for_any_news()).then(|| self.nothing_new(asked).into())
+    }
+
+    /// The reaction to a question about facts that the player has all heard.
+    fn nothing_new<'k>(self, asked: impl Iterator<Item = &'k KnownFact>) -> ReactionKind {
+        let mut asked = asked.peekable();
+        match asked.peek().is_none() || asked.any(|known| self.has_told(&known.fact)) {
+            true => ReactionKind::NothingNew,
+            false => ReactionKind::Witnessed,
+        }
+    }
+
+    /// The answer to a note that is put to the suspect.
+    fn confronted(self, note: &'a Arc<Fact>, is_exact: bool) -> SuspectAnswer<'a> {
+        let needing = self.witnessed.iter();
+        let needing: Vec<_> = needing
+            .filter(|secret| secret.needs().contains(&note.id))
+            .collect();
+        let mut opened = needing.iter().filter_map(|secret| self.tellable(secret));
+        if let Some(known) = opened.find(|known| self.is_news(known)) {
+            return SuspectAnswer::Tells {
+                known,
+                is_owed: is_exact,
+            };
+        }
+
+        let me = self.mind.me;
+        let is_witness = note.is_witnessed_by(me);
+        let covered = note.covers.filter(|_| is_witness);
+        let is_closed = |secret: &&&Arc<Fact>| self.tellable(secret).is_none();
+        let kind = match covered {
+            Some(secret) if self.mind.is_known_to_all(secret) => ReactionKind::ExposedLie,
+            _ if needing.iter().any(is_closed) => ReactionKind::NotEnough,
+            _ if !needing.is_empty() => ReactionKind::NothingNew,
+            Some(_) if self.has_told(note) => ReactionKind::StandingLie,
+            _ if self.has_told(note) => ReactionKind::OwnNote,
+            _ if is_witness => ReactionKind::Witnessed,
+            _ if SuspectNames::of(self.mind.world, me).are_in(&note.text) => ReactionKind::AboutMe,
+            _ => ReactionKind::News,
+        };
+
+        // A reply that was written for a lie, or for a secret that was still hidden, no longer fits.
+        let is_outdated = matches!(kind, ReactionKind::ExposedLie | ReactionKind::NothingNew);
+        let reply = note.replies.get(&me.slug).filter(|_| !is_outdated);
+        SuspectAnswer::Reacts(SuspectReaction {
+            kind,
+            reply: reply.map(String::as_str),
+            other: None,
+        })
+    }
+
+    fn accused(self, accusation: LineAccusation<'a>) -> SuspectAnswer<'a> {
+        match accusation {
+            LineAccusation::Named(other) if other.slug != self.mind.me.slug => {
+                SuspectAnswer::Reacts(SuspectReaction {
+                    kind: ReactionKind::OtherAccused,
+                    reply: None,
+                    other: Some(other),
+                })
+            }
+            _ => ReactionKind::Accused.into(),
+        }
+    }
+
+    /// The note that a line refers to in the player's own words.
+    fn alluded(self, inquiry: &Inquiry) -> Option<&'a Arc<Fact>> {
+        let retold = inquiry.retold.as_ref();
+        retold.and_then(|note| self.mind.fact(note.id)).or_else(|| {
+            let shared = |note: &&Arc<Fact>| note.terms.count_in(&inquiry.subjects);
+            let notes = self.mind.known_to_asker();
+            let close = notes.filter(|note| shared(note) >= ALLUDING_WORDS_MIN);
+            close.max_by_key(shared)
+        })
+    }
+
+    /// The fact as the suspect has it in mind, if they may tell it to these listeners.
+    fn tellable(self, fact: &Arc<Fact>) -> Option<KnownFact> {
+        let known = self.mind.known(fact);
+        known.filter(|known| known.kind != PromptFactKind::Kept)
+    }
+
+    fn is_news(self, known: &KnownFact) -> bool {
+        !self.mind.is_known_to_all(known.fact.id)
+    }
+
+    /// True if the suspect has told the player this fact.
+    fn has_told(self, fact: &Fact) -> bool {
+        let me = self.mind.me;
+        let asker = self.mind.listeners.first().into_iter();
+        let mut hearings = asker.flat_map(|asker| asker.case.hearings(fact.id));
+        fact.is_witnessed_by(me) && hearings.any(|one| one.by.as_ref() == Some(&me.slug))
+    }
+}

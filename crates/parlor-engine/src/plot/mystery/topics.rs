@@ -1,0 +1,162 @@
+//! The questions that a player is offered for a suspect.
+
+use super::{Interview, SuspectAnswer};
+use crate::mood;
+use crate::plot::asking::Inquiry;
+use crate::plot::mind::{FactMind, KnownFact};
+use crate::treatment::Treatment;
+use parlor_model::World;
+use parlor_model::past_talks::{RecallCue, TermRun};
+use parlor_model::plot::{Fact, FactSecrecy, Quotations};
+use std::sync::Arc;
+
+/// Maximum number of questions that are offered at a time for single facts.
+const FACT_QUESTIONS_MAX: usize = 8;
+/// Offered for a fact that has no question.
+const ANY_FACT: &str = "What else can you tell me?";
+/// Offered for a secret that has no question, once trust alone has earned it.
+const ANY_CONFIDENCE: &str = "Is there something you would tell me in confidence?";
+const COMPLIMENTS: [&str; 3] = [
+    "You have been wonderfully helpful.",
+    "You are very kind.",
+    "I really admire you.",
+];
+
+/// Lists what a player can say to one suspect with a click.
+#[derive(Debug, Clone, Copy)]
+pub struct OpenTopics<'a> {
+    /// Its only listener is the player.
+    pub mind: FactMind<'a>,
+}
+
+impl OpenTopics<'_> {
+    /// The suspect's bond with the player when the next line is answered, given how the player has treated them.
+    pub fn next_trust(treatments: &[Option<Treatment>]) -> f64 {
+        mood::bond_treated(treatments.iter().copied().chain([None])).unwrap_or_default()
+    }
+
+    /// The highest trust that any secret of the world needs.
+    pub fn trust_needed(world: &World) -> Option<f64> {
+        let needed = world.plot.facts.all().filter_map(|fact| trust_for(fact));
+        needed.max_by(f64::total_cmp)
+    }
+
+    /// The lines that would get something new now. `lines_said` is how many the player has said to the suspect.
+    pub fn list(self, lines_said: usize) -> Vec<String> {
+        let mind = self.mind;
+        let Some(mystery) = &mind.world.plot.mystery else {
+            return Vec::new();
+        };
+        let witnessed = mind.witnessed();
+
+        let mut topics = Vec::new();
+        let mut reached = Vec::new();
+        for question in &mystery.questions {
+            if let Some(known) = self.told_for(question, &witnessed) {
+                topics.push(question.clone());
+                reached.push(known.fact.id);
+            }
+        }
+
+        let general: Vec<_> = topics.iter().map(|text| TermRun::of(text)).collect();
+        let is_reached = |fact: &Fact| {
+            let asks = |question: &TermRun| question.longest_of(&fact.asked_by).is_some();
+            reached.contains(&fact.id) || general.iter().any(asks)
+        };
+        let interview = Interview {
+            mind,
+            witnessed: &witnessed,
+            in_mind: &[],
+        };
+        let open = interview.with_questions().filter(|(known, _)| {
+            let fact = &known.fact;
+            interview.is_news(known)
+                && interview.is_due(fact)
+                && (fact.question.is_authored || !is_reached(fact))
+        });
+        for (_, question) in open.take(FACT_QUESTIONS_MAX) {
+            if !topics.iter().any(|topic| topic == question) {
+                topics.push(question.to_owned());
+            }
+        }
+
+        topics.extend(self.compliment(lines_said).map(str::to_owned));
+        topics
+    }
+
+    /// The fact that the suspect would tell in answer to a line.
+    fn told_for(self, line: &str, witnessed: &[&Arc<Fact>]) -> Option<KnownFact> {
+        let mind = self.mind;
+        let cue = RecallCue::new(line, std::slice::from_ref(&mind.me.name));
+        let interview = Interview {
+            mind,
+            witnessed,
+            in_mind: &mind.in_mind(witnessed, &cue, Vec::new()),
+        };
+        match interview.answer(line, &Inquiry::of(line, mind))? {
+            SuspectAnswer::Tells { known, .. } => Some(known),
+            SuspectAnswer::Reacts(_) => None,
+        }
+    }
+
+    /// Where any secret needs trust, a compliment is offered for every suspect alike, so it doesn't show who has one.
+    fn compliment(self, lines_said: usize) -> Option<&'static str> {
+        let needed = Self::trust_needed(self.mind.world)?;
+        let trust = self.mind.listeners.first()?.trust.unwrap_or_default();
+        (trust < needed).then_some(COMPLIMENTS[lines_said % COMPLIMENTS.len()])
+    }
+}
+
+impl<'a> Interview<'a, '_> {
+    /// The facts for which this line is the offered question. Those that are due come first.
+    pub(super) fn offered(self, line: &str) -> Vec<KnownFact> {
+        let asked = self
+            .with_questions()
+            .filter(|(_, question)| Quotations::is_quoted(question, line));
+        let mut facts: Vec<_> = asked.map(|(known, _)| known).collect();
+        facts.sort_by_key(|known| !self.is_due(&known.fact));
+        facts
+    }
+
+    /// The facts that the suspect may tell, each with its question. A secret that a note opens has only the question
+    /// that its author has written, because finding that note is the game.
+    fn with_questions(self) -> impl Iterator<Item = (KnownFact, &'a str)> {
+        self.witnessed.iter().copied().filter_map(move |fact| {
+            let question = match fact.question.text.as_deref() {
+                Some(text) if fact.question.is_authored => text,
+                _ if !fact.needs().is_empty() => return None,
+                Some(text) => text,
+                None if fact.is_secret() => ANY_CONFIDENCE,
+                None => ANY_FACT,
+            };
+            Some((self.tellable(fact)?, question))
+        })
+    }
+
+    fn is_due(self, fact: &Fact) -> bool {
+        let mut after = fact.question.after.iter();
+        after.all(|note| self.mind.is_known_to_all(*note))
+    }
+}
+
+fn trust_for(fact: &Fact) -> Option<f64> {
+    match &fact.secrecy {
+        FactSecrecy::Until(condition) => condition.trust,
+        FactSecrecy::None | FactSecrecy::Kept => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_offered_compliment_is_kind_with_or_without_an_address() {
+        for compliment in COMPLIMENTS {
+            for line in [compliment.to_owned(), format!("Nell Pruitt: {compliment}")] {
+                let treatment = Treatment::of(&line, "Nell Pruitt");
+                assert_eq!(treatment, Some(Treatment::Kind), "{line}");
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+//! Puts a suspect's reaction into words that they haven't used yet.
+
+use super::SuspectReaction;
+use crate::plot::FactMind;
+use parlor_model::Prompt;
+use parlor_model::plot::ReactionKind;
+use parlor_model::prompt::PromptReaction;
+
+impl SuspectReaction<'_> {
+    /// Returns the reaction for the prompt, and what a script says. The words are `None` if the script is to take them
+    /// from the world's answers.
+    pub(in crate::plot) fn in_prompt(
+        &self,
+        mind: FactMind<'_>,
+        prompt: &Prompt,
+    ) -> (PromptReaction, Option<String>) {
+        let times_said = |words: &str| {
+            let lines = prompt.memory.iter();
+            lines.filter(|line| line.text.contains(words)).count()
+        };
+        let reply = self.reply.filter(|reply| times_said(reply) == 0);
+        let kind = match self.reply {
+            Some(_) if reply.is_none() => ReactionKind::NothingNew,
+            _ => self.kind,
+        };
+        let answers = answers_for(kind, mind).filter(|_| reply.is_none());
+
+        // Each suspect starts at another place in the list, so that they don't all say the same at one table.
+        let defaults = kind.defaults();
+        let mut cast = mind.world.public_cast();
+        let start = cast.position(|one| one.slug == mind.me.slug).unwrap_or(0);
+        let rotated = defaults.iter().copied().cycle().skip(start);
+        let default = rotated
+            .take(defaults.len())
+            .min_by_key(|words| times_said(words));
+
+        let words = reply.or(default.filter(|_| answers.is_none()));
+        let reaction = PromptReaction {
+            kind,
+            reply: reply.map(str::to_owned),
+            answers,
+            other: self.other.map(|other| other.name.to_string()),
+        };
+        (reaction, words.map(str::to_owned))
+    }
+}
+
+/// The key under which the world has answers of the suspect for this reaction.
+fn answers_for(kind: ReactionKind, mind: FactMind<'_>) -> Option<&'static str> {
+    let answers = &mind.world.visiting.answers;
+    let has = |key: &&str| {
+        let own = answers.by_character.get(&mind.me.slug).into_iter();
+        let mut tables = own.chain([&answers.everybody]);
+        tables.any(|table| !table.to(key).is_empty())
+    };
+    let stand_in = (kind == ReactionKind::StandingLie).then_some(ReactionKind::OwnNote);
+    let kinds = std::iter::once(kind).chain(stand_in);
+    kinds.map(ReactionKind::key).find(has)
+}

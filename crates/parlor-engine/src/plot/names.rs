@@ -1,0 +1,113 @@
+//! The ways in which players and notes name a suspect: "Felix", "Dr Quill", "the doctor".
+
+use parlor_model::past_talks::{TermRun, TermSet};
+use parlor_model::words::{self, is_filler};
+use parlor_model::{Character, World};
+
+#[rustfmt::skip] // one word a line would be half a page
+pub(super) const TITLES: [&str; 18] = [
+    "mr", "mrs", "ms", "miss", "dr", "doctor", "sir", "lord", "lady", "madame", "captain", "colonel", "major",
+    "professor", "father", "brother", "sister", "reverend",
+];
+/// A description that is longer before its first mark or link word is a sentence, and not a role.
+const ROLE_WORDS_MAX: usize = 5;
+const ROLE_ENDS: [&str; 8] = ["of", "who", "to", "and", "at", "with", "from", "in"];
+
+pub(super) struct SuspectNames(pub(super) Vec<TermRun>);
+
+impl SuspectNames {
+    pub(super) fn of(world: &World, me: &Character) -> Self {
+        let parts = plain_words(&me.name);
+        let others: Vec<_> = world
+            .public_cast()
+            .filter(|other| other.slug != me.slug)
+            .collect();
+        let mystery = world.plot.mystery.as_ref();
+        let briefing = mystery.map_or("", |mystery| &mystery.briefing);
+
+        let mut names = vec![me.name.to_string()];
+        for part in parts.iter().filter(|part| is_proper(part)) {
+            let mut of_others = others.iter().map(|other| plain_words(&other.name));
+            let is_in_cast = of_others.any(|name| name.contains(part));
+            if !is_in_cast && !names_another(briefing, part, &parts) {
+                names.push(part.clone());
+                names.extend(TITLES.map(|title| format!("{title} {part}")));
+            } else if !is_in_cast {
+                names.extend(titled_in_facts(world, briefing, part));
+            }
+        }
+
+        let of_others: Vec<_> = others.iter().flat_map(|other| roles(other)).collect();
+        let own_roles = roles(me).into_iter();
+        let own_roles = own_roles.filter(|role| !of_others.contains(role));
+        names.extend(own_roles.map(|role| format!("the {role}")));
+        Self(names.iter().map(|name| TermRun::of(name)).collect())
+    }
+
+    pub(super) fn are_in(&self, text: &str) -> bool {
+        TermRun::of(text).longest_of(&self.0).is_some()
+    }
+}
+
+/// The words of the cast's names, and titles. Sharing one of them says little about what a line asks.
+pub(super) fn name_terms(world: &World) -> TermSet {
+    let cast = world.public_cast().map(|one| one.name.as_str());
+    TermSet::of(&cast.chain(TITLES).collect::<Vec<_>>().join(" "))
+}
+
+fn plain_words(text: &str) -> Vec<String> {
+    let words = words::words(text).into_iter();
+    words.map(|word| word.text).collect()
+}
+
+fn is_title(word: &str) -> bool {
+    TITLES.contains(&word)
+}
+
+fn is_proper(word: &str) -> bool {
+    !is_title(word) && !is_filler(word)
+}
+
+/// True if the briefing has somebody else with this part of a suspect's name, who is usually the victim.
+fn names_another(briefing: &str, part: &str, name: &[String]) -> bool {
+    let has_title = name.iter().any(|word| is_title(word));
+    words::words(briefing).windows(2).any(|pair| {
+        let before = &pair[0];
+        let is_capital = briefing[before.start..].starts_with(char::is_uppercase);
+        let is_adjacent = briefing.get(before.end..pair[1].start) == Some(" ");
+        let is_name = is_proper(&before.text) || (has_title && is_title(&before.text));
+        pair[1].text == part && is_capital && is_adjacent && is_name && !name.contains(&before.text)
+    })
+}
+
+/// The forms such as "Mrs Harrow" that facts use for a surname, and that the briefing doesn't use for its other bearer.
+fn titled_in_facts(world: &World, briefing: &str, surname: &str) -> Vec<String> {
+    let briefing = briefing.to_lowercase();
+    let texts: Vec<_> = world
+        .plot
+        .facts
+        .all()
+        .map(|it| it.text.to_lowercase())
+        .collect();
+    let forms = TITLES.map(|title| format!("{title} {surname}")).into_iter();
+    forms
+        .filter(|form| !briefing.contains(form) && texts.iter().any(|text| text.contains(form)))
+        .collect()
+}
+
+/// What a suspect is, by their title and by the start of their description: "The cook. She hears everything."
+fn roles(me: &Character) -> Vec<String> {
+    let name = plain_words(&me.name);
+    let described = [&me.about, &me.persona].into_iter().filter_map(|text| {
+        let mut role = plain_words(text.split(['.', ',', ';', ':']).next()?);
+        let end = role.iter().position(|word| ROLE_ENDS.contains(&&**word));
+        role.truncate(end.unwrap_or(role.len()));
+        let is_short = role.len() <= ROLE_WORDS_MAX;
+        let role = role.pop().filter(|_| is_short)?;
+        (!is_filler(&role) && !name.contains(&role)).then_some(role)
+    });
+
+    let titles = name.iter().filter(|word| is_title(word));
+    let titles = titles.map(|title| title.replace("dr", "doctor"));
+    described.chain(titles).collect()
+}
