@@ -1,11 +1,11 @@
-//! The bundled mystery, without a model.
+//! Mysteries, most of all the bundled one without a model.
 
-use super::{Detective, id_in};
+use super::{Detective, INES, TONY, id_in, start_with};
 use crate::visitors::bundled;
 use crate::with_model::text;
-use parlor_blackbox::{Socket, command, ended};
+use parlor_blackbox::{Setting, Socket, command, ended};
 use serde_json::{Value, json};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::path::Path;
 
 /// Each of these phrases occurs in the truth or in a secret, and nowhere else.
@@ -126,6 +126,143 @@ async fn the_mystery_is_solved_by_questions_and_each_player_has_their_own_case()
     assert!(
         trail.contains("Cora Harrow: witnessed it") && trail.contains(": from Cora Harrow"),
         "{trail}"
+    );
+}
+
+fn topics(case: &Value, suspect: &str) -> Vec<String> {
+    let mut all = case["topics"].as_array().unwrap().iter();
+    let theirs = all.find(|topics| topics["character"] == suspect).unwrap();
+    theirs["lines"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(text)
+        .collect()
+}
+
+#[tokio::test]
+async fn clicks_alone_reach_every_note_and_never_get_a_shrug_or_a_speech_twice() {
+    let (_dir, _server, api) =
+        bundled("mystery", &[("PARLOR_LIMITS__LINES_PER_MINUTE", "10000")]).await;
+    let ann = Detective::up(&api, "mystery", "ann").await;
+    let file: toml::Table = include_str!("../../../worlds/mystery.toml")
+        .parse()
+        .unwrap();
+    let strings = |list: &toml::Value| -> Vec<String> { list.clone().try_into().unwrap() };
+    let cast = file["characters"].as_array().unwrap();
+    let shrugs = cast.iter().flat_map(|one| {
+        ["unknown", "listening"].map(|question| strings(&one["answers"][question]))
+    });
+    let shrugs: Vec<_> = shrugs.flatten().collect();
+
+    let mut talks = BTreeMap::new();
+    for suspect in ["cora", "reed", "quill", "pruitt", "vane"] {
+        talks.insert(suspect, ann.talk(&[suspect]).await);
+    }
+    assert_gives_nothing_away("the topics", &ann.case().await.to_string());
+
+    let mut answers = Vec::new();
+    let mut put = HashSet::new();
+    let mut answers_before = usize::MAX;
+    while answers.len() != answers_before {
+        answers_before = answers.len();
+        for (suspect, talk) in &talks {
+            while let Some(topic) = topics(&ann.case().await, suspect).first() {
+                let before = notes(&ann.case().await).len();
+                answers.push(text(&ann.say(talk, topic).await["content"]));
+                let is_compliment = !topic.contains('?') && !topic.starts_with("Tell");
+                let gained = notes(&ann.case().await).len() - before;
+                assert_eq!(gained, usize::from(!is_compliment), "{suspect}: {topic}");
+            }
+        }
+        for note in notes(&ann.case().await) {
+            for (suspect, talk) in &talks {
+                if put.insert((*suspect, note.clone())) {
+                    answers.push(text(&ann.say(talk, &note).await["content"]));
+                }
+            }
+        }
+    }
+
+    let facts = file["facts"].as_array().unwrap();
+    assert_eq!(notes(&ann.case().await).len(), facts.len());
+    for speech in facts.iter().map(|fact| fact["says"].as_str().unwrap()) {
+        let times = answers.iter().filter(|answer| answer.contains(speech));
+        assert_eq!(times.count(), 1, "{speech}");
+    }
+    for shrug in &shrugs {
+        assert!(
+            answers.iter().all(|answer| !answer.ends_with(shrug)),
+            "{shrug}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_typed_accusation_names_the_accused_and_leaves_the_case_open() {
+    let (_dir, _server, api) = bundled("mystery", &[]).await;
+    let ann = Detective::up(&api, "mystery", "ann").await;
+    let talk = ann.talk(&["reed"]).await;
+    for (line, accused, answer) in [
+        ("You killed him.", json!("reed"), "Charge me"),
+        (
+            "I accuse the doctor.",
+            json!("quill"),
+            "Felix Quill, is it?",
+        ),
+        ("Did you kill him?", Value::Null, "With a good oar?"),
+    ] {
+        let said = text(&ann.say(&talk, line).await["content"]);
+        assert!(said.contains(answer), "{said}");
+        let case = ann.case().await;
+        assert_eq!(case["accusing"]["character"], accused);
+        assert_eq!(case["verdict"], Value::Null);
+    }
+}
+
+#[tokio::test]
+async fn a_note_in_a_room_is_not_addressed_to_the_suspect_whom_it_names() {
+    let (_dir, _server, api) = bundled("mystery", &[]).await;
+    let ann = Detective::up(&api, "mystery", "ann").await;
+    ann.say(&ann.talk(&["cora"]).await, "Whom do you suspect?")
+        .await;
+    let debt = notes(&ann.case().await).remove(0);
+
+    let room = ann.talk(&["vane", "reed"]).await;
+    let lines = format!("{room}/messages");
+    for (line, to) in [
+        (format!("Jonas Reed: {debt}"), json!(["Jonas Reed"])),
+        (debt, json!(["Ida Vane", "Jonas Reed"])),
+    ] {
+        let sent = ann.post(&lines, json!({"content": line})).await.expect(200);
+        assert_eq!(sent["line"]["to"], to, "{sent}");
+    }
+}
+
+#[tokio::test]
+async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it() {
+    let chat = start_with(Setting::Embedded, |world| {
+        world + "\n[mystery]\nbriefing = 'Who?'\nculprit = 'ines'\ntruth = 'Ines.'\n"
+    })
+    .await;
+    let ann = Detective::up(&chat.api, chat.scratch.world.name.as_str(), "ann").await;
+    let ines = ann.talk(&[INES]).await;
+    let topic = topics(&ann.case().await, INES).remove(0);
+
+    // This model answers without telling anything.
+    let answer = text(&ann.say(&ines, &topic).await["content"]);
+    let flood = "The mill flooded on Tuesday.";
+    assert!(
+        answer.starts_with("Answer") && answer.ends_with(flood),
+        "{answer}"
+    );
+    ann.say(&ann.talk(&[TONY]).await, flood).await;
+    assert!(notes(&ann.case().await)[1].contains("cuckoo clock"));
+
+    ann.say(&ines, "When was the mill flooded?").await;
+    assert!(
+        chat.last_prompt()
+            .contains("They have already heard all that you know of this.")
     );
 }
 
