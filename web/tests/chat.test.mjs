@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { card } from './card.mjs';
-import { answered, box, cardOf, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, UNHURRIED, yourTalks } from './guest.mjs';
+import { answered, box, cardOf, goTo, lengthen, lines, newcomer, PASSWORD, press, say, signIn, signUp, sitDown, STRANGER, UNHURRIED, yourTalks } from './guest.mjs';
 import { faultsOf, openBrowser, Server, until, visit } from './support.mjs';
 
 let server;
@@ -380,7 +380,7 @@ test('whoever has the address of an unlisted character meets them, and finds not
 });
 
 test('a guest says ten lines without an account, and keeps them and what they were writing', async () => {
-  const page = await visit(browser, `${server.url}/talks`);
+  const page = await visit(browser, `${server.url}/talks`, STRANGER);
   await sitDown(page, 'Ines Okafor');
   for (let said = 1; said <= 10; said += 1) {
     await page.getByText(`with ${11 - said} line`).waitFor();

@@ -2,6 +2,8 @@
 import { until, visit } from './support.mjs';
 
 export const PASSWORD = 'two wet umbrellas';
+/** Options for a page that comes through a proxy. On the server's own machine, a guest has no limit. */
+export const STRANGER = { extraHTTPHeaders: { via: '1.1 proxy' } };
 let people = 0;
 
 export const press = (page, name) => page.getByRole('button', { name, exact: true }).last().click();

@@ -1,8 +1,14 @@
 // The mystery, played on the page.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { newcomer, press, say, UNHURRIED } from './guest.mjs';
+import { answered, lines, newcomer, press, say, UNHURRIED } from './guest.mjs';
 import { drawn, faultsOf, openBrowser, QUIET, Server, visit } from './support.mjs';
+
+/** Presses a button, and the one with the same label in the dialog that it opens. */
+async function confirm(page, name) {
+  await press(page, name);
+  await page.getByRole('alertdialog').getByRole('button', { name, exact: true }).click();
+}
 
 test('a player questions, confronts, accuses, reads how the secrets travelled, and starts over', async (t) => {
   const server = await Server.start(['mystery'], ['--no-start'], { ...QUIET, ...UNHURRIED });
@@ -55,6 +61,71 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await guest.getByText('1 note,').waitFor();
 
   await page.goto(server.url);
-  for (const name of ['Start over', 'Delete']) await press(page, name);
+  await confirm(page, 'Start over');
   await page.getByText('0 notes').waitFor();
+});
+
+test('a guest on the same machine finds every secret by clicks, saves, types an accusation, loads and starts over', async (t) => {
+  const server = await Server.start(['mystery'], ['--no-start'], { ...QUIET, ...UNHURRIED });
+  t.after(() => server.end());
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const page = await visit(browser, server.url, { viewport: { width: 1440, height: 900 } });
+  const question = async (name) => {
+    await press(page, `Question ${name}`);
+    await page.getByPlaceholder(`Say something to ${name}`).waitFor();
+  };
+  const click = async (button) => {
+    await button.waitFor();
+    const before = (await lines(page)).filter(([role]) => role === 'ai').length;
+    await button.click();
+    await answered(page, before + 1);
+  };
+  const topic = (name) => page.getByRole('group', { name: 'Questions to ask' }).getByRole('button', { name });
+  const ask = (name) => click(topic(name));
+  const put = (words) => click(page.locator('.notes li', { hasText: words }).getByRole('button'));
+
+  await press(page, 'Cora Harrow Question');
+  await ask('anything odd');
+  await topic('anything odd').waitFor({ state: 'detached' });
+  await say(page, 'You killed him.');
+  await page.getByText('You need 7 more notes before you can accuse Cora Harrow.').waitFor();
+
+  await question('Felix Quill');
+  for (const name of ['anything odd', 'about yourself']) await ask(name);
+  await question('Cora Harrow');
+  await put('is unbroken');
+  await question('Jonas Reed');
+  await put('meant to leave');
+  await question('Nell Pruitt');
+  await put('empty cup');
+  for (const name of ['half past twelve', /helpful|kind|admire/, 'those boots']) await ask(name);
+  await question('Ida Vane');
+  await put('back stairs');
+  for (const name of ['What letter', 'Who slept in room four']) await ask(name);
+  await question('Felix Quill');
+  for (const words of ['alive at midnight', 'sea water', 'A college']) await put(words);
+  await page.getByText('14 notes, 10 of 10 secrets').waitFor();
+  assert.equal(await page.getByText(/lines? left|used up/).count(), 0);
+
+  await press(page, 'Save');
+  await page.getByText('Saved.').waitFor();
+  await say(page, 'I arrest you for the murder.');
+  await page.getByRole('alertdialog', { name: 'Accuse Felix Quill?' }).waitFor();
+  await press(page, 'Cancel');
+  assert.deepEqual(await faultsOf(page, 'case-accusing'), []);
+  for (const name of ['Accuse Felix Quill', 'Accuse']) await press(page, name);
+  await page.getByRole('heading', { name: 'You were right' }).waitFor();
+
+  await confirm(page, 'Load');
+  await page.getByText('14 notes').waitFor();
+  await page.getByRole('button', { name: /^Nell Pruitt/ }).click();
+  await page.getByPlaceholder('Say something to Nell Pruitt').waitFor();
+  await confirm(page, 'Start over');
+  await page.getByText('You can accuse after 8 more notes.').waitFor();
+  await page.reload();
+  await press(page, 'Cora Harrow Question');
+  await ask('anything odd');
+  await page.getByText('1 note,').waitFor();
+  assert.deepEqual(page.faults, []);
 });

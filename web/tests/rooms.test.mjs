@@ -1,7 +1,7 @@
 // Several people and characters at one table; joining in; and the pages that show who knows what.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { answered, box, doWithLast, lines, newcomer, PASSWORD, press, say, signUp } from './guest.mjs';
+import { answered, box, doWithLast, lines, newcomer, PASSWORD, press, say, signUp, STRANGER } from './guest.mjs';
 import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mjs';
 
 const PHONE = { viewport: { width: 390, height: 844 }, colorScheme: 'dark', reducedMotion: 'reduce' };
@@ -128,7 +128,7 @@ test('open pages drop the lines of a deleted account, and an invitation link tha
 
 test('viewing a conversation opens no connection, and a guest who joins in gets all the features of a talk', async () => {
   const { id, first } = await conversation();
-  const page = await visit(browser, `${server.url}/conversations`, { reducedMotion: 'reduce' });
+  const page = await visit(browser, `${server.url}/conversations`, { ...STRANGER, reducedMotion: 'reduce' });
   const sockets = [];
   page.on('websocket', (socket) => socket.url().includes('/ws/') && sockets.push(socket.url()));
   await page.goto(`${server.url}/conversations/${id}`);

@@ -1482,14 +1482,15 @@ export interface paths {
         };
         /**
          * The facts that were posted
-         * @description Secrets are listed only for an administrator.
+         * @description Secrets are listed only for a backend or an administrator.
          */
         get: operations["posted_facts"];
         put?: never;
         /**
          * Make something happen
          * @description Its witnesses know it as soon as this has answered. With `talk` it happens in that chat or room alone, where it
-         *     shows as narration. With an `Idempotency-Key` it happens once, however often it is sent.
+         *     shows as narration. With `player` it happens in that playthrough alone. With an `Idempotency-Key` it happens once,
+         *     however often it is sent. A game's backend sends the key from `parlor key create --people`.
          */
         post: operations["post_fact"];
         delete?: never;
@@ -1510,7 +1511,8 @@ export interface paths {
         post?: never;
         /**
          * Withdraw a fact
-         * @description Nobody knows it any more. Lines in which it was told stay as they are.
+         * @description Nobody knows it any more. Lines in which it was told stay as they are. A fact that a backend or an
+         *     administrator has posted can be withdrawn only by one of these, and an operator's not by a visitor.
          */
         delete: operations["withdraw_fact"];
         options?: never;
@@ -1710,6 +1712,72 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/worlds/{world}/players/{player}/date": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Set the date of a playthrough
+         * @description Characters are told this date, and what happens from now on is remembered under it. Needs a backend's key or an
+         *     administrator.
+         */
+        put: operations["set_player_date"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/facts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The events and given facts of a playthrough
+         * @description Needs a backend's key or an administrator.
+         */
+        get: operations["player_facts"];
+        put?: never;
+        /**
+         * Give a player a fact
+         * @description They know it from now on, as if a character had told them, so it can meet a `tell_if`. Giving it again changes
+         *     nothing. Needs a backend's key or an administrator.
+         */
+        post: operations["give_fact"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/players/{player}/facts/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Withdraw an event or a given fact from a playthrough
+         * @description The player still knows it if a character has told them too. Needs a backend's key or an administrator.
+         */
+        delete: operations["withdraw_player_fact"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/worlds/{world}/resume": {
         parameters: {
             query?: never;
@@ -1796,8 +1864,9 @@ export interface paths {
         put?: never;
         /**
          * Sign in as a guest
-         * @description Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`; signing up or in with
-         *     the cookie keeps their talks. A caller who is already signed in stays signed in as before.
+         * @description Sets a cookie as `POST /session` does. A guest may say ten lines in worlds that have `guests`, or any number if they
+         *     came from the server's own machine. Signing up or in with the cookie keeps their talks. A caller who is already
+         *     signed in stays signed in as before.
          */
         post: operations["come_as_guest"];
         delete?: never;
@@ -1916,7 +1985,8 @@ export interface paths {
         };
         /**
          * What you have found out
-         * @description The facts that you were told in your chats and rooms in this world. Deleting those starts the case over.
+         * @description The facts that you were told in your chats and rooms in this world, and those that its game has given you. In a
+         *     mystery, it also has the topics that are open, and the suspect whom your latest line accuses.
          */
         get: operations["read_case"];
         put?: never;
@@ -2111,6 +2181,71 @@ export interface paths {
          *     caller has to wait, as with `POST /login`.
          */
         post: operations["check_password"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/playthroughs/{world}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Your playthrough of a world
+         * @description Its date, its talks and its saves. `/me/cases/{world}` has what you have found out.
+         */
+        get: operations["read_playthrough"];
+        put?: never;
+        post?: never;
+        /**
+         * Start over
+         * @description Deletes your talks in this world, what its characters remember of you, and what the game has added. Your saves stay.
+         */
+        delete: operations["start_over"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/playthroughs/{world}/saves/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Save your playthrough
+         * @description A save with the same name is replaced.
+         */
+        put: operations["save_playthrough"];
+        post?: never;
+        /** Delete a save */
+        delete: operations["delete_save"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/playthroughs/{world}/saves/{name}/load": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Load a save
+         * @description Your playthrough is replaced by the save, which stays as it is. The talks get new ids.
+         */
+        post: operations["load_save"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3508,8 +3643,11 @@ export interface components {
         };
         /** @description What you have found out in a world. */
         CaseShape: {
+            accusing: components["schemas"]["TypedAccusation"] | null;
             /** @description In the order in which you learned them. */
             facts: components["schemas"]["LearnedFact"][];
+            /** @description In a mystery, what you can ask each suspect. Empty in other worlds. */
+            topics: components["schemas"]["SuspectTopics"][];
             verdict: components["schemas"]["CaseVerdict"] | null;
         };
         /** @description The end of a case. */
@@ -4236,6 +4374,13 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
         };
+        /** @description What a game has added to somebody's playthrough. */
+        ExportedPlaythrough: {
+            /** @description The words of the facts that the game gave them as text. */
+            givenFacts: string[];
+            /** @description Slug of the world. */
+            world: string;
+        };
         /** @description A room with all that a person heard in it. */
         ExportedRoom: {
             /** @description What they said or heard, and then what was passed on of their lines; each oldest first. */
@@ -4268,6 +4413,41 @@ export interface components {
             ranAt: string;
             /** @description Slug of the world. */
             world: string;
+        };
+        /** @description A saved playthrough. */
+        ExportedSave: {
+            /** @description The game's own data. */
+            data: unknown;
+            /** @description The notes, summaries and own entries of its notebooks. */
+            memories: string[];
+            /** @description Its name. */
+            name: string;
+            /**
+             * Format: date-time
+             * @description When it was saved.
+             */
+            savedAt: string;
+            /** @description The lines of each of its talks. */
+            talks: components["schemas"]["ExportedSavedLine"][][];
+            /** @description Slug of the world. */
+            world: string;
+        };
+        /** @description A line in a save. */
+        ExportedSavedLine: {
+            /** @description Slug of the character who said it; null for the person and for narration. */
+            character: string | null;
+            /** @description The words. */
+            content: string;
+            /**
+             * @description `user` or `ai`.
+             * @example ai
+             */
+            role: string;
+            /**
+             * Format: date-time
+             * @description When it was said.
+             */
+            timestamp: string;
         };
         /** @description A talk with a character. */
         ExportedSession: {
@@ -4307,6 +4487,21 @@ export interface components {
             username: string;
             /** @description Slug of the world. */
             world: string;
+        };
+        /**
+         * @description A fact for a player. Give `id`, `text` or both.
+         * @example {
+         *       "id": "letter"
+         *     }
+         */
+        FactGift: {
+            /** @description The `id` of a fact in the world file, or of one that was posted. With `text`, also a new name of your choice. */
+            id?: string | null;
+            /**
+             * @description The words in which the player learns it. Without `id`, it is the fact of the world file that has exactly this
+             *     text, or else a new one.
+             */
+            text?: string | null;
         };
         /** @description One page of a world's posted facts. */
         FactList: {
@@ -4555,6 +4750,8 @@ export interface components {
              * @description Lines that they may still say, in all talks together.
              */
             linesLeft: number;
+            /** @description Only present, and true, for a guest who came from the server's own machine. Their lines are not counted. */
+            unlimited?: boolean;
         };
         /** @description A header of a message. */
         Header: {
@@ -4834,15 +5031,15 @@ export interface components {
             at: string;
             /** @description It was a lie, and you have heard the truth since. */
             exposed: boolean;
-            /** @description Name of the character who told you; null for a person. */
+            /** @description Name of the character who told you; null for a person or the game. */
             from: string | null;
             /** @description It was a secret. */
             secret: boolean;
             /**
              * Format: uuid
-             * @description The chat or room.
+             * @description The chat or room; null if the game gave it to you.
              */
-            talk: string;
+            talk: string | null;
             /** @description The words. */
             text: string;
         };
@@ -5626,6 +5823,13 @@ export interface components {
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
+        /** @description A playthrough that has just been loaded. */
+        LoadedShape: {
+            /** @description As it was saved; null if there was none. */
+            data: unknown;
+            /** @description The talks under their new ids: first the chats and then the rooms, each oldest first. */
+            talks: components["schemas"]["PlaythroughTalk"][];
+        };
         /**
          * @description Username and password, as the password grant of OAuth 2 sends them. With `grant_type` set to
          *     `refresh_token` it is the refresh token instead.
@@ -5988,11 +6192,17 @@ export interface components {
         NewFact: {
             /** @description Its witnesses: characters, groups, or places with those who are there now. Default: everybody. */
             known_by?: string[] | null;
+            /**
+             * @description The player in whose playthrough alone it happens: your backend's id of them, or the id of their account. Needs a
+             *     backend's key or an administrator.
+             */
+            player?: string | null;
             /** @description True if they are to keep it. A model may be talked out of it. */
             secret?: boolean;
             /**
              * Format: uuid
-             * @description Id of the chat or room in which alone it happens: one of yours, or any for an administrator or operator.
+             * @description Id of the chat or room in which alone it happens: one of yours, or any for a backend, an administrator or an
+             *     operator.
              */
             talk?: string | null;
             /** @description A sentence or two that stand by themselves. */
@@ -6212,12 +6422,16 @@ export interface components {
             notifications: components["schemas"]["Notification"][];
             /** @description Coins given and taken, the newest first. */
             payments: components["schemas"]["Coins"][];
+            /** @description What games have added to their playthroughs. */
+            playthroughs: components["schemas"]["ExportedPlaythrough"][];
             /** @description Attempts to win them back, the newest first. */
             recoveries: components["schemas"]["ExportedAttempt"][];
             /** @description The rooms in which they have or had a seat. */
             rooms: components["schemas"]["ExportedRoom"][];
             /** @description Companions that ran away. */
             runaways: components["schemas"]["ExportedRunaway"][];
+            /** @description Their saved playthroughs, newest first. */
+            saves: components["schemas"]["ExportedSave"][];
             /** @description Their talks with characters, newest first. */
             sessions: components["schemas"]["ExportedSession"][];
             /** @description Their active sign-ins. */
@@ -6271,6 +6485,64 @@ export interface components {
              * @description Messages that wait there; null while the bus can't be asked.
              */
             waiting: number | null;
+        };
+        /**
+         * @description The date in a story.
+         * @example {
+         *       "date": "1931-11-15"
+         *     }
+         */
+        PlayerDate: {
+            /** @description A day (`1931-11-15`), up to 80 characters of your own, `none` or `real`. */
+            date: string;
+        };
+        /** @description An event or a given fact of one playthrough. */
+        PlayerFact: {
+            /** @description True if the player was given it. */
+            given: boolean;
+            /**
+             * Format: uuid
+             * @description Its id.
+             */
+            id: string;
+            /** @description True if it is a fact of the world file, which conditions there can name. */
+            in_world_file: boolean;
+            /** @description The words; null for a fact that was posted to the whole world. */
+            text: string | null;
+        };
+        /** @description The events and given facts of one playthrough. */
+        PlayerFactList: {
+            /** @description Oldest first. */
+            items: components["schemas"]["PlayerFact"][];
+        };
+        /** @description One player's state in one world. */
+        PlaythroughShape: {
+            /**
+             * @description The story's date: a day, words, `none` or `real`.
+             * @example 1931-11-14
+             */
+            date: string;
+            /** @description Newest first. */
+            saves: components["schemas"]["SaveShape"][];
+            /** @description Most recently active first. */
+            talks: components["schemas"]["PlaythroughTalk"][];
+        };
+        /** @description A talk of a playthrough. */
+        PlaythroughTalk: {
+            /** @description Slugs of its characters. */
+            characters: string[];
+            /**
+             * Format: uuid
+             * @description Its id.
+             */
+            id: string;
+            /** @description `chat` (under `/me/sessions`) or `room` (under `/me/rooms`). */
+            kind: string;
+            /**
+             * Format: uuid
+             * @description After loading: the id that it had when it was saved.
+             */
+            saved_as?: string | null;
         };
         /**
          * @description A public post.
@@ -6852,6 +7124,8 @@ export interface components {
              * @description An id of your own. A line that is sent again with the same id is stored only once.
              */
             id?: string | null;
+            /** @description True if `content` is an event and not your line. It is added as narration, and the character reacts to it. */
+            narration?: boolean | null;
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
         };
@@ -6871,12 +7145,49 @@ export interface components {
              * @description An id of your own. A line that is sent again with the same id is stored only once.
              */
             id?: string | null;
+            /**
+             * @description True if `content` is an event and not your line. It is added as narration, and a character reacts to it.
+             *     Only the room's owner may send one.
+             */
+            narration?: boolean | null;
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
             /** @description Who is addressed: a name, slug or seat, or a list of them. Without it, the words decide. */
             to?: unknown;
             /** @description Who alone hears it, in the form of `to`; or true for those in `to`. */
             whisper?: unknown;
+        };
+        /**
+         * @description What is saved besides the playthrough.
+         * @example {
+         *       "data": {
+         *         "coins": 3
+         *       }
+         *     }
+         */
+        SaveRequest: {
+            /** @description Any JSON of up to 32 kB, such as your game's own state. Loading returns it, and no character sees it. */
+            data?: unknown;
+        };
+        /** @description A saved playthrough. */
+        SaveShape: {
+            /**
+             * Format: int32
+             * @description Its size, which counts against the limits.
+             */
+            bytes: number;
+            /**
+             * Format: int32
+             * @description How many lines its talks have.
+             */
+            lines: number;
+            /** @description Its name. */
+            name: string;
+            /**
+             * Format: date-time
+             * @description When it was saved.
+             */
+            saved_at: string;
         };
         /** @description A secret was told while you were there. */
         SecretTelling: {
@@ -6887,7 +7198,7 @@ export interface components {
             at: string;
             /** @description Names of the other characters who heard it. */
             before: string[];
-            /** @description Name of the character who told it; null for a person. */
+            /** @description Name of the character who told it; null for a person or the game. */
             by: string | null;
         };
         /** @description How a secret travelled in your case. */
@@ -7163,6 +7474,13 @@ export interface components {
              */
             freeBytes: number | null;
         };
+        /** @description The topics that are open with one suspect. */
+        SuspectTopics: {
+            /** @description The suspect's slug. */
+            character: string;
+            /** @description Send one of them unchanged. Each gets something new, except for a compliment, which wins trust. */
+            lines: string[];
+        };
         /**
          * @description A message as `/api/sync` shows it.
          * @example {
@@ -7386,6 +7704,18 @@ export interface components {
             score: number;
             /** @description The word: lower case, without accents. */
             word: string;
+        };
+        /** @description An accusation that you have said, but not made. To make it, use `POST /me/cases/{world}/accusation`. */
+        TypedAccusation: {
+            /** @description The slug of the suspect whom it accuses. */
+            character: string;
+            /**
+             * Format: uuid
+             * @description The id of your line.
+             */
+            line: string;
+            /** @description Their name. */
+            name: string;
         };
         /** @description The number of unread conversations. */
         Unread: {
@@ -15496,7 +15826,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf`, `not_admin` */
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -15505,7 +15835,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_world` */
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -15541,7 +15871,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `too_many_facts`, `idempotency_key_reused` */
+            /** @description `invalid_text`, `unknown_witness`, `no_witness`, `unknown_talk`, `secret_in_talk`, `talk_and_player`, `too_many_facts`, `idempotency_key_reused` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -15615,7 +15945,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `cross_site`, `csrf`, `not_admin` */
+            /** @description `not_admin`, `not_your_fact`, `cross_site`, `csrf`, `not_admin` */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -16583,6 +16913,400 @@ export interface operations {
             };
         };
     };
+    set_player_date: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PlayerDate"];
+            };
+        };
+        responses: {
+            /** @description It is set. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_date` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    player_facts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All of them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlayerFactList"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    give_fact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["FactGift"];
+            };
+        };
+        responses: {
+            /** @description They know it. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlayerFact"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_text`, `unknown_fact`, `too_many_facts` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    withdraw_player_fact: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /** @description Your backend's id of the player, or the id of their account. */
+                player: string;
+                /** @description Id of the fact, or the one by which it was given. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The playthrough doesn't have it. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin`, `not_a_backend`, `cross_site`, `csrf`, `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     resume: {
         parameters: {
             query?: never;
@@ -17507,7 +18231,10 @@ export interface operations {
     };
     read_case: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The chat or room to which `topics` and `accusing` refer. Default: your latest. */
+                talk?: string;
+            };
             header?: never;
             path: {
                 /** @description Slug of the world. */
@@ -17524,6 +18251,15 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["CaseShape"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
                 };
             };
             /** @description `invalid_token`, `sign_in_required` */
@@ -18980,6 +19716,460 @@ export interface operations {
                 };
             };
             /** @description `too_many_tries` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_playthrough: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Your playthrough. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlaythroughShape"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    start_over: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description You are new to the world. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    save_playthrough: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /**
+                 * @description A name of your choice, of up to 80 characters.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["SaveRequest"];
+            };
+        };
+        responses: {
+            /** @description It is saved. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SaveShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_name`, `invalid_data`, `too_many_saves`, `save_too_large` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_save: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /**
+                 * @description Name of the save.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is deleted. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_save` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    load_save: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Slug of the world. */
+                world: string;
+                /**
+                 * @description Name of the save.
+                 * @example before-the-gate
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is loaded. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LoadedShape"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world`, `unknown_save` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;

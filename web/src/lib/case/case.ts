@@ -4,8 +4,8 @@ import { ask, client, type World } from '../api/client';
 import type { components } from '../api/schema';
 import { me } from '../me.svelte';
 import { to } from '../route';
+import { talkList } from '../talks/list.svelte';
 import { rooms } from '../talks/rooms';
-import { sessions } from '../talks/sessions';
 
 export type Case = components['schemas']['CaseShape'];
 export type Note = Case['facts'][number];
@@ -13,8 +13,18 @@ export type Verdict = NonNullable<Case['verdict']>;
 
 const inWorld = ({ name }: World) => ({ params: { path: { world: name } } });
 
-export const readCase = (world: World): Promise<Case> =>
-  me.account === null ? Promise.resolve({ facts: [], verdict: null }) : ask(client.GET('/me/cases/{world}', inWorld(world)));
+/** The page has one save for each world. */
+const SAVE = 'notebook';
+const atSave = ({ name }: World) => ({ params: { path: { world: name, name: SAVE } } });
+
+/** `talk` is the id of the talk that the topics are for. */
+export function readCase(world: World, talk: string | null = null): Promise<Case> {
+  if (me.account === null) return Promise.resolve({ facts: [], verdict: null, topics: [], accusing: null });
+  return ask(client.GET('/me/cases/{world}', { params: { path: { world: world.name }, query: talk ? { talk } : {} } }));
+}
+
+/** How many more notes an accusation needs. */
+export const lackingNotes = (world: World, found: Case | null): number => Math.max(0, (world.mystery?.facts_min ?? 0) - (found?.facts.length ?? 0));
 
 export const accuse = (world: World, character: string): Promise<Case> =>
   ask(client.POST('/me/cases/{world}/accusation', { ...inWorld(world), body: { character } }));
@@ -28,16 +38,21 @@ export async function gather(world: World, suspects: string[]): Promise<string> 
   return to.room((known ?? (await rooms.create({ world: world.name, characters: suspects, title: 'All the suspects' }))).id);
 }
 
-/**
- * Resets a case by deleting the player's talks in its world, since the case consists of what was
- * said in them.
- */
 export async function startOver(world: World): Promise<void> {
-  for (const { id } of await ownRooms(world)) await rooms.delete(id);
-  let cursor: string | null = null;
-  do {
-    const page = await sessions.page(cursor);
-    for (const { id } of page.items.filter((session) => session.world === world.name)) await sessions.delete(id);
-    cursor = page.next;
-  } while (cursor !== null);
+  await ask(client.DELETE('/me/playthroughs/{world}', inWorld(world)));
+  void talkList().load();
+}
+
+export async function hasSave(world: World): Promise<boolean> {
+  const { saves } = await ask(client.GET('/me/playthroughs/{world}', inWorld(world)));
+  return saves.some(({ name }) => name === SAVE);
+}
+
+export async function saveCase(world: World): Promise<void> {
+  await ask(client.PUT('/me/playthroughs/{world}/saves/{name}', { ...atSave(world), body: {} }));
+}
+
+export async function loadCase(world: World): Promise<void> {
+  await ask(client.POST('/me/playthroughs/{world}/saves/{name}/load', atSave(world)));
+  void talkList().load();
 }

@@ -2,15 +2,17 @@
   import { Answer } from '../../lib/api/answer.svelte';
   import type { Character, World } from '../../lib/api/client';
   import { describeError } from '../../lib/api/plain';
-  import { accuse, gather, readCase, startOver } from '../../lib/case/case';
+  import { accuse, gather, lackingNotes, readCase } from '../../lib/case/case';
   import { casts } from '../../lib/casts.svelte';
   import { plural } from '../../lib/format';
+  import { me } from '../../lib/me.svelte';
   import { router } from '../../lib/router.svelte';
   import { talkWith } from '../../lib/talks/begin';
-  import Confirm from '../Confirm.svelte';
   import StageAndColumn from '../world/StageAndColumn.svelte';
+  import ConfirmAccusation from './ConfirmAccusation.svelte';
   import Ending from './Ending.svelte';
   import Notes from './Notes.svelte';
+  import Saves from './Saves.svelte';
   import Suspects from './Suspects.svelte';
 
   /** A mystery: its suspects, and beside them the player's notebook or the end of their case. */
@@ -19,12 +21,11 @@
   const found = new Answer(() => readCase(world), { keeps: true });
   let isAccusing = $state(false);
   let accused = $state.raw<Character | null>(null);
-  let isStartingOver = $state(false);
   let failure = $state<string | null>(null);
 
   const cast = $derived(casts.of(world.name) ?? []);
   const notes = $derived(found.value?.facts ?? []);
-  const lacking = $derived((world.mystery?.facts_min ?? 0) - notes.length);
+  const lacking = $derived(lackingNotes(world, found.value));
   const advice = $derived.by(() => {
     if (isAccusing) return 'Choose the suspect whom you accuse.';
     return `Choose a suspect to question them alone.${lacking > 0 ? ` You can accuse after ${plural(lacking, 'more note')}.` : ''}`;
@@ -47,6 +48,11 @@
     found.value = await accuse(world, slug);
     isAccusing = false;
   }
+
+  function reread(): void {
+    isAccusing = false;
+    found.again();
+  }
 </script>
 
 <StageAndColumn stageHeight="clamp(11rem, 28svh, 24rem)">
@@ -55,7 +61,7 @@
     <section class="case" aria-label="Your case">
       {#if found.value?.verdict}
         <Ending verdict={found.value.verdict} />
-        <p class="ways"><button type="button" class="button" onclick={() => (isStartingOver = true)}>Start over</button></p>
+        <div class="ways"><Saves {world} onreplaced={reread} /></div>
       {:else}
         {#if world.mystery}<p class="speech briefing" dir="auto">{world.mystery.briefing}</p>{/if}
         <p class="soft advice" role="status">{advice}</p>
@@ -66,6 +72,7 @@
           {/if}
         </p>
         {#if failure ?? found.failure}<p class="failure" role="alert">{failure ?? found.failure}</p>{/if}
+        {#if me.account}<Saves {world} onreplaced={reread} />{/if}
         <Notes {world} {notes} />
       {/if}
     </section>
@@ -74,9 +81,7 @@
 
 {#if accused}
   {@const { name, slug } = accused}
-  <Confirm title="Accuse {name}?" text="Right or wrong, it closes your case and shows the truth." verb="Accuse" drop={() => close(slug)} onclose={() => (accused = null)} />
-{:else if isStartingOver}
-  <Confirm title="Start over?" text="All your talks in this world are deleted, and your notes with them." drop={() => startOver(world).finally(found.again)} onclose={() => (isStartingOver = false)} />
+  <ConfirmAccusation {name} onaccuse={() => close(slug)} onclose={() => (accused = null)} />
 {/if}
 
 <style>

@@ -1,24 +1,19 @@
 <script lang="ts">
-  import { Answer } from '../../lib/api/answer.svelte';
+  import type { Answer } from '../../lib/api/answer.svelte';
   import type { World } from '../../lib/api/client';
-  import { readCase } from '../../lib/case/case';
+  import type { Case } from '../../lib/case/case';
   import { casts } from '../../lib/casts.svelte';
   import { to } from '../../lib/route';
+  import { router } from '../../lib/router.svelte';
   import { talkWith } from '../../lib/talks/begin';
-  import type { AnyTalk } from '../../lib/talks/company';
   import Face from '../Face.svelte';
   import Notes from './Notes.svelte';
+  import Saves from './Saves.svelte';
 
   /** The notebook beside a talk, with buttons for questioning the other suspects. */
-  let { world, talk, onconfront }: { world: World; talk: AnyTalk; onconfront: ((note: string) => void) | undefined } = $props();
+  let { world, found, onconfront }: { world: World; found: Answer<Case>; onconfront: ((note: string) => void) | undefined } = $props();
 
-  const found = new Answer(
-    () => {
-      void talk.lines;
-      return readCase(world);
-    },
-    { keeps: true },
-  );
+  const toScene = $derived(to.world(world.name));
 </script>
 
 <nav aria-label="Suspects">
@@ -27,8 +22,9 @@
       <Face {name} size="2.75rem" picture={(who) => casts.picture(world.name, who)} />
     </button>
   {/each}
-  <a class="button small" href={to.world(world.name)}>Back to the scene, or accuse</a>
+  <a class="button small" href={toScene}>Back to the scene, or accuse</a>
 </nav>
+<Saves {world} onreplaced={() => router.go(toScene)} />
 {#if found.failure}<p role="alert">{found.failure}</p>{/if}
 {#if found.value}<Notes {world} notes={found.value.facts} {onconfront} />{/if}
 
@@ -37,7 +33,7 @@
     display: flex;
     flex-wrap: wrap;
     gap: var(--s2) var(--s1);
-    padding-bottom: var(--s4);
+    padding-bottom: var(--s2);
   }
   button {
     border-radius: 50%;

@@ -17,12 +17,12 @@
 <h2>Your notebook</h2>
 <p class="soft count" role="status">{plural(notes.length, 'note')}{world.mystery ? `, ${secrets} of ${plural(world.mystery.secrets, 'secret')}` : ''}</p>
 <ol class="notes">
-  {#each notes.toReversed() as { text, from, secret, exposed }, place (notes.length - place)}
+  {#each notes.toReversed() as { text, from, talk, secret, exposed }, place (notes.length - place)}
     <li class:secret>
       <p class="speech" dir="auto">{#if exposed}<s>{text}</s>{:else}{text}{/if}</p>
       <p class="source">
-        <span>{#if secret}<b>A secret</b> from{:else if exposed}<b>A lie</b> from{:else}From{/if} {from ?? 'another player'}</span>
-        {#if onconfront && !exposed}<button type="button" aria-label="Confront with: {text}" onclick={() => onconfront(text)}>Confront</button>{/if}
+        <span>{#if secret}<b>A secret</b> from{:else if exposed}<b>A lie</b> from{:else}From{/if} {from ?? (talk === null ? 'your own search' : 'another player')}</span>
+        {#if onconfront}<button type="button" aria-label="Confront with: {text}" onclick={() => onconfront(text)}>Confront</button>{/if}
       </p>
     </li>
   {:else}

@@ -10,17 +10,23 @@
   const FEW = 3;
 
   const left = $derived(me.account?.guest?.linesLeft ?? 0);
+  const isUnlimited = $derived(me.account?.guest?.unlimited === true);
+  const standing = $derived.by(() => {
+    if (isUnlimited) return 'You are a guest.';
+    return left === 0 ? 'Your lines as a guest are used up. Sign up to continue this talk.' : `You are a guest, with ${plural(left, 'line')} left.`;
+  });
   const latest = $derived(talk.lines.at(-1)?.id);
 
   // Refetch the count from the server, which counts lines across all talks and tabs.
   $effect(() => {
+    if (isUnlimited) return;
     void [latest, talk.failure];
     untrack(() => void me.recount());
   });
 </script>
 
 <div class="guest" class:spent={left === 0}>
-  <p role="status">{left === 0 ? 'Your lines as a guest are used up. Sign up to continue this talk.' : `You are a guest, with ${plural(left, 'line')} left.`}</p>
+  <p role="status">{standing}</p>
   <button type="button" class="button small" class:primary={left <= FEW} onclick={onkeep}>Keep this talk</button>
 </div>
 

@@ -2,15 +2,20 @@
   import Users from '@lucide/svelte/icons/users';
   import { untrack } from 'svelte';
   import { MediaQuery } from 'svelte/reactivity';
+  import { Answer } from '../../lib/api/answer.svelte';
+  import type { Character } from '../../lib/api/client';
+  import { readCase } from '../../lib/case/case';
+  import { casts } from '../../lib/casts.svelte';
   import { names } from '../../lib/format';
   import { me } from '../../lib/me.svelte';
   import { router } from '../../lib/router.svelte';
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
-  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, idOf } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { invitationLinks } from '../../lib/talks/rooms';
   import CasePanel from '../case/CasePanel.svelte';
   import Questions from '../case/Questions.svelte';
+  import TypedAccusation from '../case/TypedAccusation.svelte';
   import Sheet from '../Sheet.svelte';
   import CheckInNote from './CheckInNote.svelte';
   import Composer from './Composer.svelte';
@@ -36,6 +41,8 @@
   let showsSeats = $state(untrack(() => (!isWide.current || company.world?.mystery !== undefined) && talk instanceof RoomTalk && talk.wasChat && invitationLinks.has(talk.id)));
 
   let showsNotes = $state(false);
+  /** The slug of the suspect at a table whom questions and notes are put to; empty for everybody. */
+  let addressee = $state('');
 
   /** In a mystery, the notebook takes the space beside the talk. */
   const caseWorld = $derived(company.world?.mystery ? company.world : null);
@@ -50,6 +57,18 @@
   });
   const isHeld = $derived((talk.whisper !== null && whisperedTo.length === 0) || me.account?.guest?.linesLeft === 0);
 
+  const found = new Answer(
+    () => {
+      void talk.lines;
+      return caseWorld && readCase(caseWorld, idOf(talk));
+    },
+    { keeps: true },
+  );
+  const suspects = $derived.by(() => {
+    const cast = (caseWorld && casts.of(caseWorld.name)) ?? [];
+    return cast.filter(({ slug, name }) => (table ? table.members.some(({ character }) => character === slug) : name === company.name));
+  });
+
   $effect(() => {
     if (talk.branch !== null) router.go(talk.branch);
   });
@@ -62,10 +81,12 @@
     lines?.follow();
   }
 
-  /** Sends a question or a note to everybody present. */
-  function put(words: string): void {
+  /** Sends a question or a note unchanged. At a table, it comes after the names of those whom it is put to. */
+  function put(words: string, to: readonly Character[] = suspects.filter(({ slug }) => addressee === '' || slug === addressee)): void {
     showsNotes = false;
-    say(table ? `Everybody: ${words}` : words);
+    const isForAll = to.length === 0 || (to.length > 1 && to.length === suspects.length);
+    const address = isForAll ? 'Everybody' : to.map(({ name }) => name).join(', ');
+    say(table ? `${address}: ${words}` : words);
   }
 </script>
 
@@ -85,7 +106,8 @@
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
       <Composer {talk} {label} {isHeld} onsay={say}>
-        {#if caseWorld?.mystery}<Questions questions={caseWorld.mystery.questions} {isHeld} onask={put} />{/if}
+        {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
+        {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
@@ -95,10 +117,10 @@
     {/if}
   </section>
   {#if caseWorld && isWide.current}
-    <aside aria-label="Your notebook"><CasePanel world={caseWorld} {talk} onconfront={isHeld ? undefined : put} /></aside>
+    <aside aria-label="Your notebook"><CasePanel world={caseWorld} {found} onconfront={isHeld ? undefined : put} /></aside>
   {:else if caseWorld && showsNotes}
     <Sheet title="The case" about={caseWorld.title} onclose={() => (showsNotes = false)}>
-      <CasePanel world={caseWorld} {talk} onconfront={isHeld ? undefined : put} />
+      <CasePanel world={caseWorld} {found} onconfront={isHeld ? undefined : put} />
     </Sheet>
   {/if}
   {#if table?.room && hasSeatsBeside}
