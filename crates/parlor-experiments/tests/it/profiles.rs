@@ -327,6 +327,12 @@ fn files_that_do_not_fit_are_refused_with_the_setting_that_decides() {
             "id_column = \"position-from-1\"",
         ),
         ("name\nann\nbo\ncy\n", "71 72\n72 73\n", "write 'id_column'"),
+        // The index holds all names only because they are small, while the profile of 2 is missing.
+        (
+            ",name,id\n0,ann,1\n1,bo,0\n2,cy,3\n",
+            CHAIN,
+            "id_column = \"id\" or id_column = 1",
+        ),
         // A column of ids with a mistake in it is no reason to go by position.
         (
             "name,node\nann,2\nbo,0\ncy,7\n",
@@ -353,6 +359,14 @@ fn accounts_without_a_profile_are_left_out_once_the_column_is_chosen() {
         notes.contains("(1, the first '2'), are left out with their 1 follows"),
         "{notes}"
     );
+}
+
+#[test]
+fn follows_in_the_profiles_that_a_file_replaces_are_counted() {
+    let people = "name,follows\nann,bo;cy\nbo,\ncy,\n";
+    let (follows, notes) = joined(people, "from,to\ncy,ann\n", "").unwrap();
+    assert_eq!(follows, "cy>ann");
+    assert!(notes.contains("the 2 follows in"), "{notes}");
 }
 
 #[test]

@@ -151,6 +151,7 @@ impl GraphBuilder {
             follows: self.follows,
             ends,
             notes: self.notes,
+            join: None,
             spelling_note,
         })
     }

@@ -8,6 +8,8 @@ const MISSING: [&str; 12] = [
 ];
 /// Above this, a floating-point number no longer holds every whole number.
 const EXACT_MAX: f64 = 9e15;
+/// From here on, Excel writes only six digits of a number.
+const EXCEL_EXACT_MAX: f64 = 1e11;
 
 /// Whether a trimmed cell is a missing value. Python's `None` is one, but "none" can be an answer.
 pub(crate) fn is_missing(cell: &str) -> bool {
@@ -39,6 +41,20 @@ pub(crate) fn whole_number(cell: &str) -> Option<Cow<'_, str>> {
     (number.fract() == 0.0 && number < EXACT_MAX).then(|| number.to_string().into())
 }
 
+/// Whether a cell is a long id that was rounded when it became a float: `9.876543210987654e+17` by pandas, or
+/// `1.23457E+11` by Excel.
+pub(super) fn is_rounded_id(cell: &str) -> bool {
+    let least = match cell
+        .bytes()
+        .find(|byte| !byte.is_ascii_digit() && !b".,".contains(byte))
+    {
+        Some(b'e') => EXACT_MAX,
+        Some(b'E') => EXCEL_EXACT_MAX,
+        _ => return false,
+    };
+    cell.contains('+') && weight(cell).is_some_and(|number| number >= least)
+}
+
 /// A cell as it is, except that a whole number loses the marks of a float.
 pub(crate) fn plain(cell: &str) -> Cow<'_, str> {
     whole_number(cell).unwrap_or(cell.into())
@@ -55,9 +71,24 @@ pub(super) fn weight(cell: &str) -> Option<f64> {
     Some(number).filter(|number: &f64| !number.is_nan())
 }
 
-/// Splits `a; b`, `a, b`, `a|b`, or a JSON or Python list or dictionary into its entries.
+/// The entries of a cell that holds a list as JSON, Python or R write it, still as one text.
+pub(super) fn inside_list(cell: &str) -> Option<&str> {
+    if matches!(
+        cell,
+        "set()" | "()" | "list()" | "character(0)" | "integer(0)" | "numeric(0)"
+    ) {
+        return Some("");
+    }
+    let between = |(open, close): (&str, char)| cell.strip_prefix(open)?.strip_suffix(close);
+    let tuple = || between(("(", ')')).filter(|inside| inside.contains(','));
+    let brackets = [("[", ']'), ("{", '}'), ("c(", ')'), ("list(", ')')];
+    brackets.into_iter().find_map(between).or_else(tuple)
+}
+
+/// Splits `a; b`, `a, b`, `a|b`, or a list or dictionary of JSON, Python or R into its entries.
 pub(crate) fn entries(cell: &str) -> Vec<String> {
-    let inside = cell
+    let inside = inside_list(cell)
+        .unwrap_or(cell)
         .trim_start_matches(['[', '{'])
         .trim_end_matches([']', '}']);
     let is_code = inside.len() < cell.len();
@@ -75,7 +106,21 @@ pub(crate) fn entries(cell: &str) -> Vec<String> {
             && !entry.contains(['.', ','])
             && rest.peek().is_some_and(char::is_ascii_digit);
         match (c, quote) {
-            (_, Some(open)) if c == open => quote = None,
+            (_, Some(open)) if c == open => {
+                quote = None;
+                // NumPy separates the entries of an array by spaces alone.
+                let mut next = rest.clone().skip_while(|c| *c == ' ');
+                if is_code && rest.peek() == Some(&' ') && matches!(next.next(), Some('"' | '\'')) {
+                    entries.push(String::new());
+                }
+            }
+            (' ', None)
+                if is_code
+                    && is_digits(entry.trim())
+                    && rest.peek().is_some_and(char::is_ascii_digit) =>
+            {
+                entries.push(String::new());
+            }
             (_, Some(_)) => entry.push(c),
             ('"' | '\'', None) if entry.trim().is_empty() || is_code => quote = Some(c),
             (';' | '|' | '\n', None) => entries.push(String::new()),

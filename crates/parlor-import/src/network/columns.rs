@@ -1,7 +1,7 @@
 //! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
 use super::cells::is_missing;
-use super::headings::{columns_of, is_metadata, word};
+use super::headings::{columns_of, is_metadata, names_followers, word};
 use super::rows::{SAMPLE_ROWS, is_hashtag};
 use super::{ColumnChoice, NetworkOptions};
 use csv::StringRecord;
@@ -30,6 +30,8 @@ pub(super) struct ColumnLayout {
     pub(super) more: Vec<usize>,
     /// If true, all cells behind `columns` name followed accounts, too.
     pub(super) reads_rest: bool,
+    /// If true, the columns have the opposite meaning: a row names an account and its followers.
+    pub(super) is_reversed: bool,
     pub(super) name_separator: Option<NameSeparator>,
     pub(super) weight: Option<usize>,
     /// The column that says whether a follow is mutual, as Gephi writes it.
@@ -162,6 +164,23 @@ impl ColumnLayout {
     /// Whether a row has several cells for the followed.
     pub(super) fn is_list(&self) -> bool {
         self.reads_rest || !self.more.is_empty()
+    }
+
+    /// Whether the headings say that a row names an account and then its followers.
+    pub(super) fn lists_followers(&self) -> bool {
+        self.headings.as_ref().is_some_and(|headings| {
+            let [first, second] = self
+                .columns
+                .map(|column| headings.get(column).is_some_and(names_followers));
+            second && !first
+        })
+    }
+
+    /// Exchanges the two columns of a pair, and keeps the direction of its tie.
+    pub(super) fn exchange_columns(&mut self) {
+        self.columns.reverse();
+        self.ends.reverse();
+        self.is_reversed = !self.is_reversed;
     }
 
     /// Whether a column holds accounts.

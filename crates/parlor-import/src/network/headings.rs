@@ -46,6 +46,17 @@ const HEADINGS: &[(&str, &str)] = &[
     ("x", "y"),
     ("i", "j"),
 ];
+/// Headings of weights, the likeliest first.
+pub(super) const WEIGHTS: [&str; 8] = [
+    "weight",
+    "weights",
+    "strength",
+    "freq",
+    "frequency",
+    "count",
+    "n",
+    "value",
+];
 /// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
 const AROUND: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
@@ -84,16 +95,15 @@ pub(super) fn columns_of(row: &StringRecord) -> Option<[usize; 2]> {
     HEADINGS.iter().filter_map(pair).find(is_sure)
 }
 
-pub(super) fn is_weight(word: &str) -> bool {
-    matches!(
-        word,
-        "weight" | "weights" | "freq" | "frequency" | "count" | "n" | "value" | "strength"
-    )
+/// Whether a column with this heading names those who follow: `followers`, `follower_2`, `followed by`.
+pub(super) fn names_followers(heading: &str) -> bool {
+    let word = word(heading);
+    word.contains("follower") || word.contains("followedby")
 }
 
 /// Whether a heading names one of a table's other usual columns.
 pub(super) fn is_metadata(word: &str) -> bool {
-    is_weight(word)
+    WEIGHTS.contains(&word)
         || matches!(
             word,
             "" | "id"

@@ -1,7 +1,7 @@
 //! Recognises tables in which a row holds an account and all whom it follows: questionnaires with a column for each
 //! friend, adjacency lists, and cells with several names.
 
-use super::cells::{entries, is_digits, is_nobody, plain};
+use super::cells::{entries, inside_list, is_digits, is_nobody, plain};
 use super::columns::{
     ColumnLayout, NameSeparator, TITLE_ROWS_MAX, is_blank, is_heading, is_number, is_time,
 };
@@ -218,20 +218,32 @@ fn is_adjacency_list(rows: &[&StringRecord]) -> bool {
     further.iter().any(|cell| known.contains(cell)) || is_ragged && (shortest == 1 || longest > 3)
 }
 
+/// Sets what separates several names in a cell. If the lists are in the followers' column, that becomes the second.
+pub(super) fn find_name_separator(layout: &mut ColumnLayout, body: &[&StringRecord]) {
+    layout.name_separator = name_separator(layout, body);
+    if layout.name_separator.is_some() || layout.is_list() {
+        return;
+    }
+
+    layout.exchange_columns();
+    match name_separator(layout, body) {
+        found @ Some(NameSeparator::Punctuation) => layout.name_separator = found,
+        _ => layout.exchange_columns(),
+    }
+}
+
 /// Finds out whether the cells of the followed hold several names. A character that also occurs in the followers'
 /// names, as in "Fox, George", separates nothing.
-pub(super) fn name_separator(
-    layout: &ColumnLayout,
-    body: &[&StringRecord],
-) -> Option<NameSeparator> {
+fn name_separator(layout: &ColumnLayout, body: &[&StringRecord]) -> Option<NameSeparator> {
     let followers: HashSet<_> = names(body, layout.columns[0]).collect();
     let cells: Vec<_> = names(body, layout.columns[1]).collect();
     let is_free = |mark: char| !followers.iter().any(|name| name.contains(mark));
     let with = |mark: char| cells.iter().filter(move |cell| cell.contains(mark));
     let is_known = |name: &str| followers.contains(name);
 
-    let is_bracketed = |cell: &Cow<'_, str>| cell.starts_with('[') && cell.ends_with(']');
-    let has_brackets = is_free('[') && cells.iter().any(is_bracketed);
+    let is_bracketed = |cell: &Cow<'_, str>| inside_list(cell).is_some();
+    let has_brackets =
+        is_free('[') && !followers.iter().any(is_bracketed) && cells.iter().any(is_bracketed);
     let names_follower = |cell: &Cow<'_, str>| entries(cell).iter().any(|name| is_known(name));
     let has_marks = [';', '|', '\n'].into_iter().any(|mark| {
         is_free(mark) && (with(mark).count() * 4 > cells.len() || with(mark).any(names_follower))

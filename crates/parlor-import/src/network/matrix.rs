@@ -21,6 +21,9 @@ pub(super) struct MatrixLayout {
 /// Whether a cell stands for a tie. Returns `None` if the cell cannot be part of a matrix.
 fn tie(cell: &str) -> Option<bool> {
     let cell = cell.trim();
+    if cell.eq_ignore_ascii_case("x") {
+        return Some(true);
+    }
     let is_tie = weight(cell).map(|weight| weight != 0.0);
     is_tie.or_else(|| is_missing(cell).then_some(false))
 }
@@ -45,16 +48,32 @@ impl MatrixLayout {
         let bare = is_unnamed
             .then(|| Self::without_row_names(table, &top))
             .flatten();
-        bare.or_else(|| Self::with_row_names(first.iter().skip(corner).collect(), body))
+        let has_titled_corner = corner == 1 && weight(&first[0]).is_none();
+        bare.or_else(|| {
+            Self::with_row_names(first.iter().skip(corner).collect(), body, has_titled_corner)
+        })
     }
 
-    fn with_row_names(headings: Vec<&str>, body: &[&StringRecord]) -> Option<Self> {
+    /// A cross table lacks the columns of those whom nobody follows. It is accepted only with a corner that is no
+    /// number, because the first row could otherwise be a tie.
+    fn with_row_names(
+        headings: Vec<&str>,
+        body: &[&StringRecord],
+        may_lack_columns: bool,
+    ) -> Option<Self> {
+        let rows: HashSet<&str> = body.iter().map(|row| &row[0]).collect();
+        let shared_min = if may_lack_columns {
+            body.len().min(headings.len()).div_ceil(2).max(2)
+        } else {
+            body.len()
+        };
+
         // If the rows are named 1, 2, 3, R names the columns "V1", "V2", "V3" or "X1", "X2", "X3".
         ["", "V", "X"].into_iter().find_map(|prefix| {
             let names = headings.iter().map(|name| name.strip_prefix(prefix));
             let names: Vec<_> = names.collect::<Option<_>>()?;
-            let mut left: HashSet<_> = names.iter().copied().collect();
-            body.iter().all(|row| left.remove(&row[0])).then(|| Self {
+            let shared = rows.intersection(&names.iter().copied().collect()).count();
+            (rows.len() == body.len() && shared >= shared_min).then(|| Self {
                 names: names.into_iter().map(str::to_owned).collect(),
                 has_headings: true,
                 has_row_names: true,

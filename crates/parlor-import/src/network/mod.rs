@@ -98,6 +98,8 @@ pub struct EdgeList {
     pub ends: [String; 2],
     /// Notes for the user on how the file was read.
     pub notes: Vec<String>,
+    /// A sentence for a study's methods on how the graph was joined to the profiles.
+    pub join: Option<String>,
     /// A note on two names that may be one account, spelled in two ways.
     pub spelling_note: Option<String>,
 }

@@ -1,7 +1,7 @@
 //! Tables of ties: decides how one is laid out, and reads its rows.
 
 use super::builder::GraphBuilder;
-use super::cells::{entries, is_nobody, weight, whole_number};
+use super::cells::{entries, is_digits, is_nobody, is_rounded_id, weight, whole_number};
 use super::columns::{ColumnLayout, NameSeparator, add_corner, is_blank, is_number};
 use super::comments::Declared;
 use super::matrix::MatrixLayout;
@@ -131,7 +131,7 @@ fn find_layout(
     Ok(layout)
 }
 
-/// Finds the weights, and cells with several names.
+/// Finds the direction, the weights, and cells with several names.
 fn inspect_cells(
     layout: &mut ColumnLayout,
     sample: &[StringRecord],
@@ -144,9 +144,17 @@ fn inspect_cells(
         return Ok(());
     }
 
+    if options.columns.is_none() && layout.lists_followers() {
+        layout.is_reversed = true;
+        layout.notes.push(format!(
+            "those in {} are read as following the row's account: set 'columns' if it is the other way round",
+            layout.ends[1]
+        ));
+    }
+
     let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
     if options.layout != Some(RowLayout::Pairs) {
-        layout.name_separator = lists::name_separator(layout, &body);
+        lists::find_name_separator(layout, &body);
     }
     if layout.name_separator.is_some() {
         layout.notes.push(format!(
@@ -195,7 +203,11 @@ impl TieReader<'_> {
     /// Returns the graph, and how often its first two accounts were named.
     fn read(mut self, table: &TableText<'_>) -> Result<(GraphBuilder, usize), String> {
         let layout = self.layout;
-        self.graph.ends = Some(layout.ends.clone());
+        let mut ends = layout.ends.clone();
+        if layout.is_reversed {
+            ends.reverse();
+        }
+        self.graph.ends = Some(ends);
         self.graph.notes.extend_from_slice(&layout.notes);
         self.graph.notes.extend(layout.unused_note());
         if self.declared.is_bipartite {
@@ -243,7 +255,7 @@ impl TieReader<'_> {
             self.graph.tally.wide_rows.add(|| format!("in {}", place()));
         }
 
-        let follower = self.account(cell(cells, layout.columns[0]), "", place)?;
+        let first = self.account(cell(cells, layout.columns[0]), "", place)?;
         let weight = layout
             .weight
             .map_or(row.weight, |it| weight(cell(cells, it)));
@@ -254,8 +266,13 @@ impl TieReader<'_> {
         let prefix = if self.declared.is_bipartite { "b" } else { "" };
 
         let mut follow = |name: &str| {
-            let Some(ends) = follower.zip(self.account(name, prefix, place)?) else {
+            let Some((own, other)) = first.zip(self.account(name, prefix, place)?) else {
                 return Ok(());
+            };
+            let ends = if layout.is_reversed {
+                (other, own)
+            } else {
+                (own, other)
             };
             if layout.weight.is_some() && weight.is_none() {
                 let missing = &mut self.graph.tally.missing_weights;
@@ -321,6 +338,16 @@ impl TieReader<'_> {
                 return Ok(None);
             }
             tally.doubtful_names.add(example);
+        }
+
+        if is_rounded_id(name) {
+            return Err(format!(
+                "has the id {name}, which has lost its last digits, so accounts would be merged or split: export \
+                 the ids as text, in pandas by reading them with dtype=str"
+            ));
+        }
+        if name.strip_prefix('-').is_some_and(is_digits) {
+            tally.negative_names.add(example);
         }
 
         let whole = whole_number(name);

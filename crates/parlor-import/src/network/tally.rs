@@ -37,6 +37,7 @@ pub(crate) struct ReadingTally {
     /// Names that look like missing values, but have a profile.
     pub(super) doubtful_names: Occurrences,
     pub(super) float_names: Occurrences,
+    pub(super) negative_names: Occurrences,
     pub(super) lone_names: Occurrences,
     pub(super) wide_rows: Occurrences,
 }
@@ -84,6 +85,10 @@ impl ReadingTally {
             ),
             self.float_names
                 .note("names written as floats", " are read as whole numbers"),
+            self.negative_names.note(
+                "negative numbers in place of a name",
+                " are read as accounts: empty those cells if they are codes for nobody",
+            ),
             self.lone_names
                 .note("rows with one name", " add an account, but no tie"),
             self.wide_rows.note(

@@ -3,7 +3,7 @@
 use super::WeightChoice;
 use super::cells::{is_missing, weight};
 use super::columns::{ColumnLayout, shown};
-use super::headings::{is_weight, word};
+use super::headings::{WEIGHTS, word};
 use csv::StringRecord;
 
 /// Numbers from here on are taken for times in seconds since 1970.
@@ -30,8 +30,10 @@ pub(super) fn find(
             })?)
         }
         _ if layout.is_list() => None,
-        (_, Some(headings)) => (0..headings.len())
-            .find(|column| !layout.reads(*column) && is_weight(&word(&headings[*column]))),
+        (_, Some(headings)) => WEIGHTS.iter().find_map(|heading| {
+            (0..headings.len())
+                .find(|column| !layout.reads(*column) && word(&headings[*column]) == *heading)
+        }),
         (_, None) => guess(layout, body),
     };
     Ok(())

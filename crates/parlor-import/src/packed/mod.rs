@@ -9,10 +9,16 @@ use std::io::Read;
 
 const UNPACKED_BYTES_MAX: usize = 256 << 20;
 /// Unsupported formats that are recognised by their first bytes.
-const UNSUPPORTED: [(&[u8], &str); 6] = [
+const UNSUPPORTED: [(&[u8], &str); 12] = [
     (b"\xd0\xcf\x11\xe0", "an old or encrypted Excel file"),
     (b"PAR1\x15", "Parquet"),
     (b"\x93NUMPY", "an array of NumPy"),
+    (b"\x80\x04\x95", "a pickle of Python"),
+    (b"\x80\x05\x95", "a pickle of Python"),
+    (b"X\n\0\0\0", "an RDS file of R"),
+    (b"<stata_dta>", "a file of Stata"),
+    (b"$FL2@", "a file of SPSS"),
+    (b"ARROW1\0", "Feather or Arrow"),
     (b"MATLAB 5", "a file of MATLAB"),
     (b"BZh91AY", "compressed with bzip2"),
     (b"\xfd7zXZ", "compressed with xz"),

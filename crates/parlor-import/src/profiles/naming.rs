@@ -8,7 +8,7 @@ use super::identifiers::{IdColumn, IdSource, POSITIONS};
 use super::{Profiles, name_key};
 use crate::network::cells::{is_digits, whole_number};
 use foldhash::HashMap;
-use parlor_model::text::shorten;
+use parlor_model::text::{grouped, shorten};
 use std::cell::LazyCell;
 
 /// Where the names in a network come from.
@@ -114,6 +114,21 @@ impl AccountNaming {
             .chain(self.doubt.clone())
     }
 
+    /// Describes the join for a study's methods.
+    pub(super) fn in_words(&self) -> String {
+        let mut words = format!("It was joined to the profiles by {}", self.title);
+        if self.role.is_none() && self.doubt.is_some() {
+            words += ", which was a guess";
+        }
+        if self.misses > 0 {
+            words += &format!(
+                ", and {} of its accounts were left out for lack of a profile",
+                grouped(self.misses)
+            );
+        }
+        words + "."
+    }
+
     fn has_role(&self, role: ColumnRole) -> bool {
         self.role == Some(role)
     }
@@ -164,7 +179,7 @@ impl Profiles {
         all.extend(index);
 
         let mut naming = match fitting(&all)? {
-            Some(naming) => naming.clone(),
+            Some(naming) => self.unless_contested(naming, &all)?,
             None => self.without_fit(&all, wanted, origin)?,
         };
         let is_rival = |other: &&AccountNaming| other.misses == 0 && other.places != naming.places;
@@ -177,6 +192,48 @@ impl Profiles {
         Ok(naming)
     }
 
+    /// Accepts a column that holds all names, unless a likelier one holds most of them. Row numbers fit any small ids,
+    /// so they must not win only because a profile is missing.
+    fn unless_contested(
+        &self,
+        fitting: &AccountNaming,
+        all: &[AccountNaming],
+    ) -> Result<AccountNaming, String> {
+        let is_likelier = |other: &AccountNaming| match (fitting.role, other.role) {
+            (Some(ColumnRole::Index | ColumnRole::Unknown), Some(ColumnRole::Id))
+            | (Some(ColumnRole::Index), Some(ColumnRole::Unknown)) => !other.counts_from(1),
+            _ => false,
+        };
+        let disagrees = |other: &AccountNaming| {
+            let mut both = other.places.iter().zip(&fitting.places);
+            both.any(|(one, other)| one.is_some() && one != other)
+        };
+
+        let mut others = all.iter();
+        match others.find(|it| is_likelier(it) && self.is_near(it) && disagrees(it)) {
+            Some(other) => Err(format!(
+                "{} of the profiles holds {} of the network's {} names, and {} holds all of them, perhaps by chance: under [population], write {} or {}",
+                other.title,
+                other.hits(),
+                other.places.len(),
+                fitting.title,
+                other.setting,
+                fitting.setting
+            )),
+            None => Ok(fitting.clone()),
+        }
+    }
+
+    /// Whether a column holds so many of the network's names that it is probably the one that was meant.
+    fn is_near(&self, naming: &AccountNaming) -> bool {
+        match naming.role {
+            Some(ColumnRole::Id) => naming.matches_most(self.accounts.len()),
+            Some(ColumnRole::Index) => naming.hits() > 0,
+            Some(ColumnRole::Unknown) => naming.misses * 10 <= naming.places.len(),
+            Some(ColumnRole::Measure) | None => false,
+        }
+    }
+
     /// Chooses when no column of ids holds all names: one that holds most of them, or else the rows' positions. Those
     /// are used only if the file has no numbers of its own, because rows may have been sorted or removed.
     fn without_fit(
@@ -185,12 +242,7 @@ impl Profiles {
         wanted: &[&str],
         origin: NameOrigin,
     ) -> Result<AccountNaming, String> {
-        let is_near = |naming: &&AccountNaming| match naming.role {
-            Some(ColumnRole::Id) => naming.matches_most(self.accounts.len()),
-            Some(ColumnRole::Index) => naming.hits() > 0,
-            Some(ColumnRole::Unknown) => naming.misses * 10 <= wanted.len(),
-            Some(ColumnRole::Measure) | None => false,
-        };
+        let is_near = |naming: &&AccountNaming| self.is_near(naming);
         let near = all.iter().filter(is_near).min_by_key(|it| it.misses);
 
         // Ids that merely count the rows from 1 can't be meant by a network that counts from 0.

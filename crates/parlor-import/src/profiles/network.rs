@@ -51,6 +51,13 @@ impl Profiles {
         // The spelling note is dropped: names that differ only in case are one account here.
         graph.notes.splice(..0, naming.notes().chain(list.notes));
         graph.ties = list.ties;
+        graph.join = Some(naming.in_words());
+        graph.notes.extend(self.follows.as_ref().map(|own| {
+            format!(
+                "the {} follows in '{file}' are not used, because this file replaces them",
+                grouped(own.follows.len())
+            )
+        }));
 
         let unknown = list.names.iter().zip(places).filter(|(_, it)| it.is_none());
         let mut unknown = unknown.map(|(name, _)| name);
@@ -176,6 +183,7 @@ impl Profiles {
         ];
         let mut graph = self.graph(follows, ends, tally);
         graph.ties = ties;
+        graph.join = (!naming.is_by_name).then(|| naming.in_words());
         graph.notes.splice(..0, naming.notes());
         graph
             .notes

@@ -62,6 +62,7 @@ fn a_weight_of_zero_is_no_tie() {
     for text in [
         "\"\",\"Var1\",\"Var2\",\"Freq\"\n\"1\",1,2,4\n\"2\",2,3,0\n",
         "weight,source,target\nTRUE,1,2\nFALSE,2,3\n",
+        "from,to,n,weight\n1,2,0,1\n2,3,3,0\n",
         "1 2 0.5\n2 3 0.0\n",
         "1 2 {}\n2 3 {'since': 4, 'weight': 0}\n",
         "1,2,{}\n2,3,\"{'weight': np.float64(0.0), 'since': 4}\"\n",
@@ -114,6 +115,9 @@ fn a_row_may_name_all_whom_an_account_follows() {
         "name,friends\nann,\"bo, cy\"\nbo,cy\n",
         "name,friends\nann,bo cy\nbo,cy\ncy,\n",
         "source,target\nann,\"['bo', 'cy']\"\nbo,['cy']\ncy,[]\n",
+        "name,friends\nann,['bo' 'cy']\nbo,['cy']\ncy,[]\n",
+        "name,friends\nann,\"{'bo', 'cy'}\"\nbo,\"('cy',)\"\ncy,set()\n",
+        "name,friends\nann,\"c(\"\"bo\"\", \"\"cy\"\")\"\nbo,cy\ncy,character(0)\n",
         "ann bo cy\nbo cy\ncy\n",
         "cy\nann,bo,cy\nbo,cy\n",
     ] {
@@ -125,6 +129,12 @@ fn a_row_may_name_all_whom_an_account_follows() {
             "1>2 1>3 2>3",
             "friend1, friend2",
         ),
+        ("id,friends\n1,[2 3]\n2,[3]\n", "1>2 1>3 2>3", "lists"),
+        (
+            "id,friend1,friend2\n1,2,-99\n2,1,\n",
+            "1>-99 1>2 2>1",
+            "codes for nobody",
+        ),
         ("1 2 3\n2 3\n3\n", "1>2 1>3 2>3", "layout = \"pairs\""),
         (
             "#a.py\n# GMT Mon\n# \n1 2 3\n2 1 3\n",
@@ -133,6 +143,55 @@ fn a_row_may_name_all_whom_an_account_follows() {
         ),
     ]);
     assert_eq!(parse("ann bo cy\ndee\n").names, ["ann", "bo", "cy", "dee"]);
+}
+
+#[test]
+fn a_row_may_name_an_account_and_its_followers() {
+    let sorted = |list: &EdgeList| {
+        let mut pairs = pairs(list);
+        pairs.sort_unstable();
+        format!("{pairs:?}")
+    };
+    let expected = sorted(&parse("ann,bo\nann,cy\nbo,cy\n"));
+    for text in [
+        "user,followers\nbo,ann\ncy,ann\ncy,bo\n",
+        "user,followed_by\nbo,ann\ncy,ann;bo\n",
+        "user,follower\nbo,ann\ncy,ann;bo\n",
+        "screen_name,follower_ids\nbo,['ann']\ncy,\"['ann', 'bo']\"\n",
+        "name,follower1,follower2\nbo,ann,\ncy,ann,bo\n",
+    ] {
+        let list = parse(text);
+        assert_eq!(sorted(&list), expected, "{text}");
+        assert!(list.ends[0].starts_with("follow"), "{text}");
+    }
+
+    for (columns, expected) in [("[2, 1]", "ann>bo cy>bo"), ("[1, 2]", "bo>ann bo>cy")] {
+        let options = NetworkOptions {
+            columns: serde_json::from_str(columns).unwrap(),
+            headings: Some(true),
+            ..NetworkOptions::default()
+        };
+        assert_eq!(with("user,followers\nbo,cy;ann\n", &options), expected);
+    }
+}
+
+#[test]
+fn a_matrix_may_lack_columns_or_be_marked_with_crosses() {
+    check(&[
+        ("source,2,3\n1,1,0\n2,0,1\n3,1,0\n", "1>2 2>3 3>2", ""),
+        (",ann,bo,cy\nann,,x,\nbo,,,X\ncy,,,\n", "ann>bo bo>cy", ""),
+    ]);
+}
+
+#[test]
+fn an_id_that_has_lost_digits_is_refused() {
+    for id in ["9.876543210987654e+17", "1.23457E+11", "1,23457E+18"] {
+        let error = read(format!("from;to\n1;{id}\n").as_bytes()).unwrap_err();
+        assert!(
+            error.contains("line 2") && error.contains("as text"),
+            "{error}"
+        );
+    }
 }
 
 #[test]
