@@ -10,6 +10,7 @@ const SHARE_GAP_MIN: f64 = 0.05;
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct ReplyTally {
     pub asked: usize,
+    /// Wholly or in part.
     pub unreadable: usize,
     pub refused: usize,
     /// A participant did not answer in time.

@@ -11,6 +11,7 @@ use super::odd::{
 use crate::comparison::Comparison;
 use crate::measures::outcome;
 use crate::plan::{Experiment, Study};
+use crate::questions::timeline_posts_max;
 use indexmap::IndexSet;
 use parlor_engine::settings::feed::By;
 use parlor_model::text::grouped;
@@ -99,8 +100,9 @@ fn deciders(study: &Study) -> Vec<String> {
     let mut sentences = Vec::new();
     if let Some((plan, label)) = first_with(study, |plan| !plan.thinking.who.is_nobody()) {
         sentences.push(format!(
-            "A language model decided and wrote for {}{label}; any others reacted by the rules.",
-            sample(plan, &plan.thinking.who)
+            "A language model decided and wrote for {}{label}; any others reacted by the rules. It was shown at most {} posts at a time, unless more were tracked.",
+            sample(plan, &plan.thinking.who),
+            timeline_posts_max(plan.thinking.prompt_tokens_max).min(plan.feed.sees as usize)
         ));
         sentences.extend(plan.thinking.opinion_question.iter().map(|text| {
             format!("After reading, these accounts stated their opinion by answering \"{text}\" (1 to 5).")
@@ -172,7 +174,7 @@ fn replies(study: &Study, comparison: &Comparison) -> Option<String> {
     replies.find(|one| one.all().asked > 0)?;
     Some(match unusable_replies(study, comparison) {
         Some(counts) => format!(
-            "{} Such a decision had no effect, and a survey's figures are among those who answered.",
+            "{} This includes replies that were only partly readable. What could not be read had no effect, and a survey's figures are among those who answered.",
             sentence(&counts)
         ),
         None => "No reply was unreadable, refused or missing.".to_owned(),

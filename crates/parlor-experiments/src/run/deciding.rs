@@ -172,6 +172,7 @@ impl Simulation<'_> {
 
         let before = all.records.len();
         let is_on_tracked = matches!(&decision.subject, DecisionSubject::Timeline(acts) if acts.iter().any(|act| self.is_tracked(act)));
+        let is_partly_read = matches!(answer, CrowdAnswer::SomeActions(..));
         match (decision.subject, answer) {
             (DecisionSubject::Timeline(acts), CrowdAnswer::Actions(actions)) => {
                 self.act(&record, &acts, actions)
@@ -207,10 +208,16 @@ impl Simulation<'_> {
             _ => {}
         }
 
+        // The one action that was lost may be the one that the study measures.
+        let status = if is_partly_read {
+            "unreadable"
+        } else {
+            record.action
+        };
         let outcome = &mut self.crowd.outcome;
-        outcome.decided.count(record.action);
+        outcome.decided.count(status);
         if is_on_tracked {
-            outcome.decided_on_tracked.count(record.action);
+            outcome.decided_on_tracked.count(status);
         }
         if self.deliberation.records.len() == before {
             self.deliberation.records.push(record);

@@ -120,6 +120,13 @@ fn lost_decisions_cast_doubt_only_if_their_shares_differ() {
     let said = caveat(&study, &compare(&study, in_one)).unwrap();
     assert!(said.contains("decisions were unreadable"), "{said}");
 
+    let partly: AnswerScript = |condition, _, task| match task {
+        CrowdTask::Answer(..) => point(3),
+        _ if condition == 1 => CrowdAnswer::SomeActions(Vec::new(), vec!["amplify".to_owned()]),
+        _ => CrowdAnswer::Actions(Vec::new()),
+    };
+    assert_eq!(caveat(&study, &compare(&study, partly)), Some(said));
+
     let in_both: AnswerScript = |_, _, task| match task {
         CrowdTask::Answer(..) => point(3),
         _ => CrowdAnswer::Unreadable,

@@ -145,7 +145,18 @@ fn words(reply: &str) -> Option<String> {
             && !reply.starts_with("<think>");
         return is_prose.then(|| tidy(reply.trim_matches('"')));
     };
-    match field(&object, &["answer", "text", "content", "post"])? {
+
+    // A model that corrects itself gives two answers, and it is not for us to choose.
+    let names = ["answer", "text", "content", "post"];
+    let (name, value) = names
+        .into_iter()
+        .find_map(|name| Some((name, object.get(name)?)))?;
+    let differs = |other: &Value| other.get(name).is_some_and(|other| other != value);
+    if json_in(reply, &['{'], differs).is_some() {
+        return None;
+    }
+
+    match value {
         Value::String(text) => Some(tidy(text)),
         Value::Number(number) => Some(number.to_string()),
         Value::Bool(is_so) => Some(if *is_so { "yes" } else { "no" }.to_owned()),
@@ -296,6 +307,8 @@ mod tests {
             ("yes and no", &options, None),
             (r#"{"answer":-2}"#, &scale, Some("-2")),
             ("1 (rather so)", &scale, Some("1")),
+            (r#"{"answer":1} No, wait: {"answer":2}"#, &scale, None),
+            (r#"{"answer":1} So: {"answer":1}"#, &scale, Some("1")),
             ("1,5", &scale, None),
             ("1, 2", &scale, None),
             ("1/2", &scale, Some("1")),

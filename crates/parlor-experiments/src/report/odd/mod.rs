@@ -130,7 +130,12 @@ fn entities(plan: &Experiment) -> Vec<String> {
 fn posting(plan: &Experiment, post: &TrackedPost) -> Option<String> {
     let what = post.corrects.map(|it| {
         let corrected = &plan.posts[it.post].name;
-        format!(", a correction of {corrected} by somebody other than its author, which a share of {} of its readers take to heart", it.chance)
+        let readers = if plan.thinking.who.is_nobody() && plan.participants.is_none() {
+            "its readers"
+        } else {
+            "those of its readers who follow the rules"
+        };
+        format!(", a correction of {corrected} by somebody other than its author, which a share of {} of {readers} take to heart", it.chance)
     });
     let others = if post.seeds_follow {
         "of its followers, if it has that many,"
@@ -275,9 +280,14 @@ pub(super) fn network(plan: &Experiment) -> String {
     };
     match &graph.edges {
         Some(edges) => format!(
-            "The network is read from a file ({} follows; {}), and is the same in every repetition.",
+            "The network is read from a file ({} follows; {}), and is the same in every repetition.{}",
             grouped(edges.follows.len()),
-            edges.direction()
+            edges.direction(),
+            edges
+                .join
+                .as_ref()
+                .map(|join| format!(" {join}"))
+                .unwrap_or_default()
         ),
         None => format!(
             "The network is {} of mean degree {}, drawn anew for each repetition; a tie is mutual with probability {}.",
@@ -331,6 +341,12 @@ fn inputs(plan: &Experiment) -> Vec<String> {
             edges.summary(),
             edges.direction()
         ));
+        all.extend(
+            edges
+                .notes
+                .iter()
+                .map(|note| format!("Note on reading the network: {note}.")),
+        );
     }
     let rest = "No time series drives the model. manifest.json has every setting, and the SHA-256 of each file that was read.";
     all.push(rest.to_owned());
