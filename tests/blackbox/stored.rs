@@ -14,6 +14,7 @@
 //! From format 12 on quinn has dismissed a false alarm, a model has confirmed a doubtful one, and a poisoning followed.
 //! From format 13 on the store remembers a retention for talks, and rosa has taken back a line whose answer is withheld.
 //! From format 14 on sven has an answer that was cut off, and a summary has been paid from its own share.
+//! From format 15 on tilda has a save with a given fact and a story's date, and has played on after it.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -69,6 +70,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 14 {
         svens_answer_is_truncated(&api).await;
     }
+    if number_of(format) >= 15 {
+        tildas_save_loads(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -78,7 +82,7 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_without_loss() {
-    for number in 1..=14 {
+    for number in 1..=15 {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -182,6 +186,30 @@ async fn svens_answer_is_truncated(api: &Api) {
     let chat = text(&get("/me/sessions").await["items"][0]["id"]);
     let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
     assert_eq!(lines[1]["truncated"], true, "{lines}");
+}
+
+async fn tildas_save_loads(api: &Api) {
+    let tilda = signed_in(api, "tilda").await;
+    let get = async |path: &str| tilda.get(api, path).await.expect(200).to_string();
+    assert!(get("/me/cases/companions").await.contains("a baker"));
+
+    let load = api.request(Method::POST, "/me/playthroughs/companions/saves/bees/load");
+    let loaded = Api::send(load.bearer_auth(&tilda.token)).await.expect(200);
+    assert_eq!(loaded["data"]["coins"], 3);
+    assert_eq!(loaded["date"], "1931-11-14");
+
+    let chat = text(&loaded["talks"][0]["id"]);
+    let all =
+        get(&format!("/me/sessions/{chat}/messages")).await + &get("/me/cases/companions").await;
+    for (words, is_there) in [
+        ("I keep bees.", true),
+        ("A bee flies in.", true),
+        ("is brass", true),
+        ("sold the hives", false),
+        ("a baker", false),
+    ] {
+        assert_eq!(all.contains(words), is_there, "{words}: {all}");
+    }
 }
 
 async fn nils_is_known(api: &Api) {
