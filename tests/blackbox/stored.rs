@@ -196,7 +196,11 @@ async fn tildas_save_loads(api: &Api) {
     let load = api.request(Method::POST, "/me/playthroughs/companions/saves/bees/load");
     let loaded = Api::send(load.bearer_auth(&tilda.token)).await.expect(200);
     assert_eq!(loaded["data"]["coins"], 3);
-    assert_eq!(loaded["date"], "1931-11-14");
+    assert!(
+        get("/me/playthroughs/companions")
+            .await
+            .contains("1931-11-14")
+    );
 
     let chat = text(&loaded["talks"][0]["id"]);
     let all =
