@@ -113,7 +113,9 @@ impl<'a> EchoSearch<'a> {
         };
 
         let later_answers = self.lines().filter(|(talk, one)| {
-            one.line.role == SpeakerRole::Ai && one.line.at >= earliest && self.stays(*talk, one)
+            // Narration is written by a game, and shares words with a line without drawing on it.
+            let is_answer = one.line.role == SpeakerRole::Ai && !one.line.is_narration();
+            is_answer && one.line.at >= earliest && self.stays(*talk, one)
         });
         later_answers
             .filter(|(_, one)| is_reply(one) || repeats_a_word(&one.line))

@@ -321,6 +321,21 @@ fn an_answer_drew_on_a_line_if_it_replies_to_it_or_repeats_a_word_that_it_introd
 }
 
 #[test]
+fn narration_that_shares_a_name_with_a_line_is_not_an_echo() {
+    let asked = "Have you seen Brannock?";
+    let mut index = index_of(&[(1, User, asked), (1, Ai, "Not today.")]);
+    let third = line(3, Ai, "Brannock has sailed away.");
+    let event = RoomLine {
+        order: third.order,
+        ..RoomLine::narration(third.id, third.text, third.at)
+    };
+    index.append(&CrisisHelp::default(), [(talk(1), event)]);
+
+    assert_eq!(index.lines_of(talk(1)).count(), 3);
+    assert_eq!(echoes(&index, Some(asked), ""), ["Not today."]);
+}
+
+#[test]
 fn after_a_long_talk_is_deleted_a_single_uncommon_word_is_not_an_echo() {
     let index = index_of(&[
         (
