@@ -192,6 +192,46 @@ async fn a_room_with_another_person_stays_but_no_longer_counts_after_the_save() 
     assert!(chat.last_prompt().contains("zebra"));
 }
 
+async fn a_shared_line_that_was_edited_after_the_save_no_longer_counts(setting: Setting) {
+    let chat = start(setting).await;
+    let game = Backend::of(&chat).await;
+    let ann = game.player("ann").await;
+    let room = ann.room_with(&game.player("ben").await).await;
+    for line in ["Tony, I keep a hen.", "Tony, I ride a mule."] {
+        ann.say(&room, line).await;
+    }
+    let lines = ann.get(&format!("{room}/messages")).await.expect(200);
+    let edit = async |old: &str, new: &str| {
+        let mut lines = lines["items"].as_array().unwrap().iter();
+        let line = lines.find(|line| line.to_string().contains(old)).unwrap();
+        let path = format!("{room}/messages/{}", text(&line["id"]));
+        let edited = ann.send(Method::PATCH, &path, json!({"content": new}));
+        edited.await.expect(200);
+    };
+
+    edit("a hen", "Tony, I keep a walrus.").await;
+    ann.save("early").await;
+    edit("a mule", "Tony, I ride a zebra.").await;
+    ann.load("early").await;
+
+    let traces = ann.all_traces(&chat, &[]).await;
+    assert!(
+        traces.contains("walrus") && !traces.contains("zebra"),
+        "{traces}"
+    );
+}
+
+#[tokio::test]
+async fn a_shared_line_that_was_edited_after_the_save_no_longer_counts_on_sqlite() {
+    a_shared_line_that_was_edited_after_the_save_no_longer_counts(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn a_shared_line_that_was_edited_after_the_save_no_longer_counts_on_postgresql() {
+    a_shared_line_that_was_edited_after_the_save_no_longer_counts(Setting::Split).await;
+}
+
 #[tokio::test]
 async fn an_answer_that_is_being_written_while_a_save_is_loaded_is_never_stored() {
     let chat = start(Setting::Embedded).await;

@@ -4,7 +4,7 @@ use crate::notebook::NotebookMark;
 use chrono::{DateTime, Utc};
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{RoomLine, RoomMember, RoomState, TalkOptions};
-use parlor_model::{ConversationId, SessionLine, Slug};
+use parlor_model::{ConversationId, MessageId, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::HashMap;
@@ -25,6 +25,8 @@ pub struct SaveContent {
     pub memories: Vec<SavedMemory>,
     /// Each with the character in whose notebook it is.
     pub marks: Vec<(Slug, NotebookMark)>,
+    /// The revisions of the lines that had been changed in any of the player's rooms, including those with other people.
+    pub revisions: Vec<(MessageId, u32)>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]

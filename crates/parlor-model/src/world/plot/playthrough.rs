@@ -5,7 +5,7 @@ use super::{CastCircle, Fact, FactBook, FactSecrecy, PostedFact};
 use crate::past_talks::TermSet;
 use crate::story_date::DateChange;
 use crate::{CrisisHelp, FactId};
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -46,6 +46,16 @@ pub struct PlaythroughFact {
 pub struct AbandonedSpan {
     pub after: DateTime<Utc>,
     pub through: DateTime<Utc>,
+}
+
+impl AbandonedSpan {
+    /// The span that has only the lines of this instant.
+    pub fn of_instant(at: DateTime<Utc>) -> Self {
+        Self {
+            after: at - TimeDelta::microseconds(1),
+            through: at,
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -101,10 +111,15 @@ impl Playthrough {
     }
 
     pub fn abandon(&mut self, span: AbandonedSpan) {
-        self.abandoned.push(span);
+        let place = self
+            .abandoned
+            .partition_point(|other| other.after <= span.after);
+        self.abandoned.insert(place, span);
         if self.abandoned.len() > ABANDONED_SPANS_MAX {
             let oldest = self.abandoned.remove(0);
-            self.abandoned[0].after = oldest.after;
+            let next = &mut self.abandoned[0];
+            next.after = oldest.after;
+            next.through = next.through.max(oldest.through);
         }
     }
 

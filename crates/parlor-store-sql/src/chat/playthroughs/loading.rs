@@ -11,7 +11,7 @@ use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use chrono::{DateTime, Utc};
 use parlor_model::plot::AbandonedSpan;
-use parlor_model::room::Room;
+use parlor_model::room::{Room, RoomLine};
 use parlor_model::{ConversationId, ConversationStatus, Session, Slug};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::NotebookMark;
@@ -19,6 +19,7 @@ use parlor_ports::playthroughs::{
     LoadedSave, PlaythroughRefusal, RestoredTalk, SaveChoice, SaveContent, SavedChat, SavedRoom,
     WorldPlayer,
 };
+use std::collections::HashSet;
 
 statements! {
     ADD_CHAT_LINES = "INSERT INTO session_lines
@@ -56,11 +57,10 @@ pub(super) async fn load(
 
     let old_ids = content.renew_ids(of.owner, choice.seed);
     let talks = restored_talks(&content, old_ids);
-    if current.has_shared_rooms {
-        content.playthrough.abandon(AbandonedSpan {
-            after: content.through,
-            through: choice.now,
-        });
+    if !current.shared_rooms.is_empty() {
+        let changed = current.changed_shared_lines(tx).await?;
+        abandon_since_save(&mut content, &changed, choice.now);
+
         // These may withhold answers that drew on what somebody else has taken back.
         let marks: Vec<(Slug, NotebookMark)> = tx.rows(query!(MARKS, of.owner, of.world)).await?;
         let withholding = marks.into_iter().filter(|(_, mark)| mark.is_withholding());
@@ -82,6 +82,24 @@ pub(super) async fn load(
         talks,
         deleted_chats,
     }))
+}
+
+/// Marks what has happened in rooms with other people since the save. An older line that has been `changed` since then
+/// has words from that time, so it is abandoned too.
+fn abandon_since_save(content: &mut SaveContent, changed: &[RoomLine], now: DateTime<Utc>) {
+    let playthrough = &mut content.playthrough;
+    playthrough.abandon(AbandonedSpan {
+        after: content.through,
+        through: now,
+    });
+
+    let as_saved: HashSet<_> = content.revisions.iter().collect();
+    for line in changed {
+        let is_as_saved = as_saved.contains(&(line.id, line.changes.revision));
+        if !is_as_saved && !line.changes.deleted && !playthrough.has_abandoned(line.at) {
+            playthrough.abandon(AbandonedSpan::of_instant(line.at));
+        }
+    }
 }
 
 fn restored_talks(content: &SaveContent, old_ids: Vec<ConversationId>) -> Vec<RestoredTalk> {

@@ -13,7 +13,7 @@ use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
 use parlor_model::plot::{Playthrough, PlaythroughChange};
-use parlor_model::room::Room;
+use parlor_model::room::{Room, RoomLine};
 use parlor_model::{Session, Slug};
 use parlor_ports::playthroughs::{
     ListedSave, LoadedSave, NewSave, PlaythroughRefusal, Playthroughs, SaveChoice, SaveContent,
@@ -33,6 +33,9 @@ statements! {
         "AND {|+}r.world = $2 ORDER BY r.id FOR NO KEY UPDATE OF r";
     LOCK_CHATS = "SELECT", super::sessions::COLUMNS, ", {place|seq} FROM sessions WHERE owner = $1 AND world = $2
         ORDER BY {id|seq} FOR UPDATE";
+
+    CHANGED_LINES = "SELECT line FROM room_lines WHERE", super::fragments::IN_ROOM,
+        "AND CAST(line -> 'changes' ->> 'revision' AS integer) > 0";
 
     ANY = "SELECT EXISTS (SELECT 1 FROM playthroughs WHERE world = $1)";
     STATE = "SELECT state FROM playthroughs WHERE owner = $1 AND world = $2";
@@ -166,7 +169,7 @@ struct LockedTalks {
     chats: Vec<Session>,
     /// The rooms that never had another person, oldest first.
     own_rooms: Vec<Room>,
-    has_shared_rooms: bool,
+    shared_rooms: Vec<Room>,
 }
 
 impl LockedTalks {
@@ -176,10 +179,11 @@ impl LockedTalks {
             return Ok(None);
         };
 
-        let mut own_rooms: Vec<Room> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
-        let all_rooms = own_rooms.len();
-        own_rooms.retain(|room| room.has_had_only(of.owner));
-        own_rooms.sort_by_key(|room| room.created_at);
+        let mut rooms: Vec<Room> = tx.rows(query!(LOCK_ROOMS, of.owner, of.world)).await?;
+        rooms.sort_by_key(|room| room.created_at);
+        let (own_rooms, shared_rooms) = rooms
+            .into_iter()
+            .partition(|room| room.has_had_only(of.owner));
 
         let mut chats: Vec<(Session, u64)> =
             tx.rows(query!(LOCK_CHATS, of.owner, of.world)).await?;
@@ -188,8 +192,17 @@ impl LockedTalks {
         Ok(Some(Self {
             username,
             chats: chats.into_iter().map(|(chat, _)| chat).collect(),
-            has_shared_rooms: own_rooms.len() < all_rooms,
             own_rooms,
+            shared_rooms,
         }))
+    }
+
+    /// The lines in rooms with other people that were edited, regenerated or deleted.
+    async fn changed_shared_lines(&self, tx: &SqlTransaction) -> SqlResult<Vec<RoomLine>> {
+        let mut lines = Vec::new();
+        for room in &self.shared_rooms {
+            lines.extend(tx.rows::<RoomLine>(query!(CHANGED_LINES, room.id)).await?);
+        }
+        Ok(lines)
     }
 }

@@ -45,6 +45,7 @@ pub(super) async fn save(
         return Ok(Err(PlaythroughRefusal::TooManySaves));
     }
 
+    let changed = talks.changed_shared_lines(tx).await?;
     let mut reader = SaveReader { tx, bytes: 0 };
     let mut content = SaveContent {
         data: save.data,
@@ -62,6 +63,13 @@ pub(super) async fn save(
     if reader.has_too_much() {
         return Ok(Err(PlaythroughRefusal::TooLarge));
     }
+
+    // A room of the player's own may have another person by the time that the save is loaded.
+    let own = content.rooms.iter().flat_map(|room| &room.lines);
+    let changed = own.filter(|line| line.changes.revision > 0).chain(&changed);
+    content.revisions = changed
+        .map(|line| (line.id, line.changes.revision))
+        .collect();
     content.through = content.line_times().fold(save.at, Ord::max);
 
     let json = serde_json::to_string(&content).map_err(SqlError::unreadable)?;
