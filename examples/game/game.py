@@ -7,6 +7,7 @@ import json
 import os
 import sys
 import urllib.error
+import urllib.parse
 import urllib.request
 import uuid
 from dataclasses import asdict, dataclass, field
@@ -123,7 +124,8 @@ class Game:
             print("You find nothing.")
             return
         # Only the game can give a fact. From now on, Bram tells his secret when he is asked.
-        letter = send("POST", f"/api/worlds/keep/players/{PLAYER}/facts", {"id": "letter"}, KEY)
+        player = urllib.parse.quote(PLAYER, safe="")
+        letter = send("POST", f"/api/worlds/keep/players/{player}/facts", {"id": "letter"}, KEY)
         self.state.bag.append("letter")
         print(f"You find a letter. {letter['text']}")
 
