@@ -16,6 +16,8 @@ use std::sync::Arc;
 /// share of them.
 const SHARED_WORDS_MIN: usize = 3;
 const SHARE_MIN: f32 = 0.4;
+/// The share of a fact's words that an answer must have if the player is owed that fact.
+const OWED_SHARE_MIN: f32 = 0.8;
 /// Maximum number of facts that a model is asked to confirm after one reply.
 const CANDIDATES_MAX: usize = 3;
 
@@ -104,6 +106,17 @@ impl PlotOutlook {
     /// The fact that the answer must tell, and the author's words for it.
     pub fn owed(&self) -> Option<(&Arc<Fact>, &str)> {
         self.owed.as_ref().map(|known| (&known.fact, known.words()))
+    }
+
+    /// True if a model's answer has nearly all the words of the fact that it must tell. A small model may confirm a
+    /// telling that lacks the very detail which is the clue.
+    pub fn has_owed_details(&self, scene: &TellingScene, answer: &str) -> bool {
+        let of_answer = TermSet::of(answer);
+        let own_name = TermSet::of(&scene.me.name);
+        self.owed().is_some_and(|(fact, words)| {
+            let mut wordings = [&fact.text, words].into_iter().map(TermSet::of);
+            wordings.any(|terms| terms.without(&own_name).share_in(&of_answer) >= OWED_SHARE_MIN)
+        })
     }
 
     /// The facts that a script has recited.
