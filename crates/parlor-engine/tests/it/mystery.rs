@@ -202,6 +202,16 @@ fn a_note_is_about_a_suspect_whom_it_names_and_not_about_a_namesake() {
 }
 
 #[test]
+fn a_general_question_is_not_taken_for_a_note_that_shares_its_words() {
+    let mut ann = Player::new(r#" }, { text = "A car left late last night.", known_by = ["ben"]"#);
+    assert!(
+        ann.answer("ben", "Did a car leave last night?")
+            .contains("A car")
+    );
+    assert_eq!(ann.reaction("ray", "Where were you last night?"), None);
+}
+
+#[test]
 fn an_authors_reply_is_said_once() {
     let mut ann = Player::new(r#", replies = { "Dr Ray Lomax" = "Not my size." }"#);
     ann.say("ben", "What about the glove?");
@@ -301,6 +311,8 @@ fn an_accusation_is_distinguished_from_a_question_or_a_denial() {
         ("It was you, wasn't it? You're the murderer!", "you"),
         ("Admit it, you murdered Ashby.", "you"),
         ("You are under arrest.", "you"),
+        ("You killed Ashby, didn’t you?", "you"),
+        ("You hit him with the lamp.", "you"),
         ("Lomax did it", "ray"),
         ("I accuse the doctor", "ray"),
         ("I think Dr. Lomax is the killer.", "ray"),

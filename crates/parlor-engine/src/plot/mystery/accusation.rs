@@ -42,12 +42,25 @@ static VERDICTS: Phrases = LazyLock::new(|| {
 });
 /// These follow the accused, and are followed by the victim.
 static DEEDS: Phrases = LazyLock::new(|| {
-    phrases("killed, murdered, poisoned, stabbed, shot, strangled, drowned, committed, stole")
+    phrases(
+        "killed, murdered, poisoned, stabbed, shot, strangled, drowned, hit, struck, pushed, committed, stole",
+    )
 });
 static BEFORE_VICTIM: Phrases = LazyLock::new(|| phrases("the, your, his, own, poor, old"));
 static VICTIMS: Phrases = LazyLock::new(|| {
     phrases("him, her, them, victim, man, woman, husband, wife, uncle, aunt, murder, crime")
 });
+/// A statement that ends with one of these is no question.
+const TAGS: [&str; 8] = [
+    ", didn't you?",
+    ", did you not?",
+    ", aren't you?",
+    ", wasn't it?",
+    ", didn't he?",
+    ", didn't she?",
+    ", isn't he?",
+    ", isn't she?",
+];
 
 #[derive(Debug, Clone, Copy)]
 pub enum LineAccusation<'a> {
@@ -61,7 +74,8 @@ impl<'a> LineAccusation<'a> {
     /// Returns `None` for any other line, which includes questions, denials and the notes of the mystery.
     pub fn of(world: &'a World, line: &str) -> Option<Self> {
         let mystery = world.plot.mystery.as_ref()?;
-        let line = without_stops_after_titles(world.own_words(line));
+        let line = without_stops_after_titles(world.own_words(line)).replace('’', "'");
+        let line = TAGS.iter().fold(line, |line, tag| line.replace(tag, "."));
         let sentences = line.split_inclusive(['.', '!', '?', '\n']);
         let stated = sentences.filter(|sentence| {
             !sentence.ends_with('?') && TermRun::of(sentence).longest_of(&DOUBTS).is_none()

@@ -105,11 +105,9 @@ impl<'a> Interview<'a, '_> {
             self.is_news(known) && (is_as_clear || is_specific) && !is_beside_note
         });
         if let Some((_, known)) = news {
-            let mystery = self.mind.world.plot.mystery.iter();
-            let mut questions = mystery.flat_map(|mystery| &mystery.questions);
             return Some(SuspectAnswer::Tells {
                 known: known.clone(),
-                is_owed: questions.any(|question| Quotations::is_quoted(question, line)),
+                is_owed: self.is_general_question(line),
             });
         }
 
@@ -117,7 +115,8 @@ impl<'a> Interview<'a, '_> {
         if !is_question && Treatment::of(line, &self.mind.me.name) == Some(Treatment::Kind) {
             return Some(ReactionKind::Praised.into());
         }
-        if let Some(note) = note {
+        // One of the mystery's questions may share words with a note, but is never about it.
+        if let Some(note) = note.filter(|_| !self.is_general_question(line)) {
             let answer = self.confronted(note, false);
             let has_more = match &answer {
                 SuspectAnswer::Tells { .. } => true,
@@ -131,6 +130,12 @@ impl<'a> Interview<'a, '_> {
 
         let asked = firsthand.iter().map(|(_, known)| known);
         (best.is_some() || inquiry.asks_for_any_news()).then(|| self.nothing_new(asked).into())
+    }
+
+    fn is_general_question(self, line: &str) -> bool {
+        let mystery = self.mind.world.plot.mystery.iter();
+        let mut questions = mystery.flat_map(|mystery| &mystery.questions);
+        questions.any(|question| Quotations::is_quoted(question, line))
     }
 
     /// The reaction to a question about facts that the player has all heard.
