@@ -267,6 +267,31 @@ async fn a_model_must_tell_what_a_move_has_earned_and_is_told_not_to_repeat_it()
 }
 
 #[tokio::test]
+async fn the_manuals_mystery_speaks_plain_english_without_a_dialect() {
+    let manual = include_str!("../../../docs/mysteries.md");
+    let (_, rest) = manual.split_once("```toml\n").unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("manor.toml");
+    std::fs::write(&file, rest.split_once("```").unwrap().0).unwrap();
+
+    let (_dir, _server, api) = bundled(file.to_str().unwrap(), &[]).await;
+    let ann = Detective::up(&api, "manor", "ann").await;
+    let talk = ann.talk(&["vera"]).await;
+    for (line, answers) in [
+        ("Hello", ["Good day", "expecting you"]),
+        ("Who killed your husband?", ["couldn't say", "can't help"]),
+        ("The roses need water.", ["listening", "quite follow"]),
+        ("Where were you last night?", ["upstairs"; 2]),
+    ] {
+        let said = text(&ann.say(&talk, line).await["content"]);
+        assert!(
+            answers.iter().any(|words| said.contains(words)),
+            "{line}: {said}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn no_route_frame_or_file_reveals_the_solution() {
     let (_dir, _server, api) = bundled("mystery", &[]).await;
     let ann = Detective::up(&api, "mystery", "ann").await;

@@ -15,6 +15,18 @@ use std::collections::BTreeMap;
 const SYMBOLS_HELP: &str = "an answer may use #me#, #you#, #like#, #catchphrase#, #home#, #here# and #friend#, and \
     under 'remembered' #told#; for the signs themselves write \\#, \\[ and \\]";
 
+#[rustfmt::skip] // a table
+const SUSPECTS_ANSWERS: [(&str, [&str; 2]); 8] = [
+    ("hello", ["Good day. What do you want to know?", "I was expecting you."]),
+    ("introduced", ["How do you do?", "So you are the one who asks the questions."]),
+    ("thanks", ["Not at all.", "Was there anything else?"]),
+    ("praise", ["That is kind of you.", "You are kinder than I expected."]),
+    ("insult", ["There is no call for that.", "That won't make me say more."]),
+    ("goodbye", ["You know where to find me.", "Good day to you."]),
+    ("unknown", ["I couldn't say.", "I can't help you with that."]),
+    ("listening", ["I am listening.", "I don't quite follow. What do you want to know?"]),
+];
+
 pub(super) fn check(
     context: &CheckContext<'_>,
     file: &WorldFile,
@@ -43,9 +55,22 @@ pub(super) fn check(
 
     ScriptedAnswers {
         questions: file.questions.clone(),
-        everybody: file.answers.clone(),
+        everybody: common_answers(file),
         by_character,
     }
+}
+
+/// The table `[answers]`. A mystery without a dialect gets plain answers, since its suspects would otherwise speak
+/// gibberish between their clues.
+fn common_answers(file: &WorldFile) -> AnswersTable {
+    let mut answers = file.answers.clone();
+    if file.mystery.is_some() && file.dialects.is_empty() {
+        for (question, plain) in SUSPECTS_ANSWERS {
+            let entry = answers.0.entry(question.to_owned());
+            entry.or_insert_with(|| plain.map(str::to_owned).into());
+        }
+    }
+    answers
 }
 
 fn shared() -> impl Iterator<Item = &'static str> + Clone {
