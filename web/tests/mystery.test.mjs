@@ -29,6 +29,9 @@ test('a player questions, confronts, accuses, reads how the secrets travelled, a
   await press(page, 'Question them together');
   await press(page, 'Where were you last night?');
   await page.getByText('5 notes, 0 of 10 secrets').waitFor();
+  await page.getByLabel('Whom you ask').selectOption({ label: 'Ask Felix Quill' });
+  await say(page, 'Did you kill him?');
+  await page.getByText('Felix Quill: Did you kill him?').first().waitFor();
 
   await question('Cora Harrow');
   await say(page, 'anything strange this morning?');

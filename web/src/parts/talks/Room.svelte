@@ -81,6 +81,12 @@
     lines?.follow();
   }
 
+  /** A typed line goes to the suspect who is chosen at a table, too. */
+  function sayTyped(text: string): void {
+    if (text !== '' && addressee !== '' && talk.whisper === null) put(text);
+    else say(text);
+  }
+
   /** Sends a question or a note unchanged. At a table, it comes after the names of those whom it is put to. */
   function put(words: string, to: readonly Character[] = suspects.filter(({ slug }) => addressee === '' || slug === addressee)): void {
     showsNotes = false;
@@ -105,7 +111,7 @@
     {#if talk.state === 'ended'}
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
-      <Composer {talk} {label} {isHeld} onsay={say}>
+      <Composer {talk} {label} {isHeld} onsay={sayTyped}>
         {#if caseWorld}<TypedAccusation world={caseWorld} {talk} found={found.value} />{/if}
         {#if caseWorld && !isHeld}<Questions world={caseWorld} found={found.value} {suspects} bind:addressee onask={put} />{/if}
         {#if me.isGuest}<GuestNote {talk} {onkeep} />{/if}
