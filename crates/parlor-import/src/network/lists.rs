@@ -58,7 +58,7 @@ pub(super) fn find(sample: &[StringRecord], options: &NetworkOptions) -> Option<
         None => return None,
     };
     layout.notes.push(format!(
-        "each row below the headings is read as an account and those it follows, in {}: set 'columns' or 'headings' if that is wrong",
+        "each row below the headings is read as an account and its ties, in {}: set 'columns' or 'headings' if that is wrong",
         layout.ends[1]
     ));
     Some(layout)
