@@ -9,8 +9,30 @@ const PATIENCE: Duration = Duration::from_secs(20);
 
 const DEEP: usize = 100_000;
 
+/// Measures this thread's time on a processor where Linux reports it, so that waiting on a busy machine doesn't count.
+struct Stopwatch(Instant, Option<Duration>);
+
+impl Stopwatch {
+    fn start() -> Self {
+        Self(Instant::now(), processor_time())
+    }
+
+    fn elapsed(&self) -> Duration {
+        match (self.1, processor_time()) {
+            (Some(before), Some(now)) => now.saturating_sub(before),
+            _ => self.0.elapsed(),
+        }
+    }
+}
+
+fn processor_time() -> Option<Duration> {
+    let counters = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
+    let nanoseconds = counters.split(' ').next()?.parse().ok()?;
+    (nanoseconds > 0).then(|| Duration::from_nanos(nanoseconds))
+}
+
 fn only_message(source: &str) -> String {
-    let begun = Instant::now();
+    let begun = Stopwatch::start();
     let problems = problems(source);
     assert!(begun.elapsed() < PATIENCE, "took {:?}", begun.elapsed());
     assert_eq!(problems.len(), 1, "{problems:?}");
@@ -59,7 +81,7 @@ fn mismatched_brackets_are_handled_quickly() {
         "[[", "]", "}", "{]", "[}", "a=[{", "=", "\"", "a\n", "[a]\n", "'''", "{a=[}", "a.=",
         "a={\n",
     ] {
-        let begun = Instant::now();
+        let begun = Stopwatch::start();
         let found = problems(&pattern.repeat(DEEP)).len();
         assert!(found > 0, "{pattern}");
         assert!(
@@ -75,7 +97,7 @@ fn a_world_of_100_000_characters_loads_without_a_quadratic_scan() {
     let cast: String = (0..100_000)
         .map(|n| format!("[[characters]]\nname = \"N{n}\"\n"))
         .collect();
-    let begun = Instant::now();
+    let begun = Stopwatch::start();
     let world = read(&format!("[world]\nname = \"crowd\"\n{cast}")).unwrap();
     let taken = begun.elapsed();
     println!("100,000 characters loaded in {taken:?}");
@@ -102,7 +124,7 @@ fn a_file_full_of_mistakes_lists_the_first_thousand_and_counts_the_rest() {
     let hum: String = (0..900)
         .map(|n| format!("[dialects.hum{n}]\nkind=\"gibberish\"\n"))
         .collect();
-    let begun = Instant::now();
+    let begun = Stopwatch::start();
     let problems = problems(&format!("[world]\nname = \"crowd\"\n{hum}{cast}"));
     assert!(begun.elapsed() < PATIENCE, "took {:?}", begun.elapsed());
     assert_eq!(problems.len(), 1001);
