@@ -2,7 +2,8 @@
 
 use chrono::{DateTime, TimeDelta};
 use parlor_engine::plot::{
-    FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotTurn, TellingScene,
+    FactMind, LineAccusation, OpenTopics, PlayerCase, PlotListener, PlotOutlook, PlotTurn,
+    TellingScene,
 };
 use parlor_model::plot::{CaseLine, FactBook, ReactionKind};
 use parlor_model::prompt::PromptPlot;
@@ -89,6 +90,10 @@ impl Player {
     }
 
     fn say(&mut self, who: &str, said: &str) -> PromptPlot {
+        self.turn(who, said).0
+    }
+
+    fn turn(&mut self, who: &str, said: &str) -> (PromptPlot, PlotOutlook, TellingScene) {
         let world = self.world.clone();
         let me = world.find(who).unwrap();
         let dice = Dice::new(1, Uuid::nil());
@@ -139,7 +144,7 @@ impl Player {
                 ..RoomLine::narration(scene.turn, words, at)
             },
         });
-        plot
+        (plot, outlook, scene)
     }
 
     fn answer(&mut self, who: &str, said: &str) -> String {
@@ -209,6 +214,22 @@ fn a_general_question_is_not_taken_for_a_note_that_shares_its_words() {
             .contains("A car")
     );
     assert_eq!(ann.reaction("ray", "Where were you last night?"), None);
+}
+
+#[test]
+fn a_models_answer_to_a_topic_must_have_nearly_all_the_words_of_its_fact() {
+    let (_, outlook, scene) = Player::new("").turn("ben", "What about the glove?");
+    for (answer, has_details) in [
+        ("On the terrace I found a glove, sir, of Mrs Ashby.", true),
+        ("I found a glove on the terrace.", false),
+        ("Nothing odd at all.", false),
+    ] {
+        assert_eq!(
+            outlook.has_owed_details(&scene, answer),
+            has_details,
+            "{answer}"
+        );
+    }
 }
 
 #[test]
