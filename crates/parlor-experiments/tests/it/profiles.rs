@@ -362,7 +362,7 @@ fn accounts_without_a_profile_are_left_out_once_the_column_is_chosen() {
 }
 
 #[test]
-fn follows_in_the_profiles_that_a_file_replaces_are_counted() {
+fn a_note_says_that_a_network_file_replaces_the_follows_in_the_profiles() {
     let people = "name,follows\nann,bo;cy\nbo,\ncy,\n";
     let (follows, notes) = joined(people, "from,to\ncy,ann\n", "").unwrap();
     assert_eq!(follows, "cy>ann");

@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn every_condition_of_a_sweep_must_fit() {
+    fn a_sweep_is_refused_if_one_conditions_prompt_size_is_too_small() {
         let sweep = "[sweep]\n'thinking.prompt_tokens_max' = [5000, 300]";
         let refusal = load(&file("Safe.", sweep)).unwrap_err();
         assert!(

@@ -151,7 +151,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_offered_compliment_is_kind_with_or_without_an_address() {
+    fn every_offered_compliment_counts_as_kind_also_after_the_suspects_name() {
         for compliment in COMPLIMENTS {
             for line in [compliment.to_owned(), format!("Nell Pruitt: {compliment}")] {
                 let treatment = Treatment::of(&line, "Nell Pruitt");

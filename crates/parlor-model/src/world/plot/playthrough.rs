@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_full_playthrough_refuses_new_facts_but_can_give_those_that_it_has() {
+    fn at_the_limit_of_facts_new_ones_are_refused_but_existing_ones_can_be_given() {
         let mut playthrough = Playthrough {
             facts: (0..PLAYTHROUGH_FACTS_MAX as u128).map(event).collect(),
             ..Playthrough::default()
