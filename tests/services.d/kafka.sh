@@ -117,8 +117,10 @@ kafka_more() {
 }
 
 kafka_exec() {
-    local dir=$1 tool=${2:?which class of org.apache.kafka.tools?}
+    local dir=$1 tool=${2:?which class of org.apache.kafka.tools?} package=org.apache.kafka.tools
     shift 2
+    # Before Kafka 4, this tool is in the broker's own jar.
+    if [[ $versions == oldest && $tool == AclCommand ]]; then package=kafka.admin; fi
     "$(kafka_java)" -Xmx256m -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=error \
-        -cp "$kafka_jars/*" "org.apache.kafka.tools.$tool" --bootstrap-server "$(kafka_url "$dir")" "$@"
+        -cp "$kafka_jars/*" "$package.$tool" --bootstrap-server "$(kafka_url "$dir")" "$@"
 }
