@@ -1,0 +1,127 @@
+//! Locks, free space, and the names that a file may have.
+
+use super::{succeeded, wide};
+use crate::is_forbidden_on_windows;
+use std::fs::{self, File, OpenOptions};
+use std::io;
+use std::os::windows::fs::OpenOptionsExt;
+use std::path::{Component, Path};
+use std::ptr::null_mut;
+use windows_sys::Win32::Foundation::ERROR_SHARING_VIOLATION;
+use windows_sys::Win32::Storage::FileSystem::{
+    FILE_FLAG_DELETE_ON_CLOSE, FILE_SHARE_DELETE, FILE_SHARE_READ, GetDiskFreeSpaceExW,
+};
+
+/// Windows can't lock a directory, so this file in it is locked instead.
+const DIRECTORY_LOCK_FILE: &str = ".parlor.lock";
+
+pub fn check_name(path: &Path) -> io::Result<()> {
+    let names = path.components().filter_map(|part| match part {
+        Component::Normal(name) => Some(name.to_string_lossy()),
+        _ => None,
+    });
+    for name in names {
+        if is_forbidden_on_windows(&name) {
+            let why = format!("Windows doesn't allow the file name {name:?}: choose another name");
+            return Err(io::Error::new(io::ErrorKind::InvalidFilename, why));
+        }
+    }
+    Ok(())
+}
+
+/// A URL has a slash before the drive: `scheme:///C:/file`.
+pub fn path_in_url(path: &str) -> &str {
+    match path.as_bytes() {
+        [b'/', drive, b':', ..] if drive.is_ascii_alphabetic() => &path[1..],
+        _ => path,
+    }
+}
+
+pub fn free_bytes(path: &Path) -> io::Result<u64> {
+    let mut dir = std::path::absolute(path)?;
+    if !dir.metadata()?.is_dir() {
+        dir.pop();
+    }
+    // The name of a network share must end with a backslash.
+    dir.push("");
+
+    let name = wide(dir);
+    let mut free = 0;
+    // SAFETY: The name ends with a zero, `free` outlives the call, and the two other results are optional.
+    succeeded(unsafe {
+        GetDiskFreeSpaceExW(name.as_ptr(), &raw mut free, null_mut(), null_mut())
+    })?;
+    Ok(free)
+}
+
+/// The only reliable test is to create a file.
+pub fn check_writable(dir: &Path) -> io::Result<()> {
+    let probe = dir.join(format!(".parlor-{}.probe", std::process::id()));
+    temporary().open(probe).map(drop)
+}
+
+/// `File::lock` would keep readers out too, so the file is opened in a mode that keeps out only other writers.
+pub fn open_locked(path: &Path, options: &mut OpenOptions) -> io::Result<Option<File>> {
+    check_name(path)?;
+    let options = options.share_mode(FILE_SHARE_READ | FILE_SHARE_DELETE);
+    match options.open(path) {
+        Err(error) if error.raw_os_error() == Some(ERROR_SHARING_VIOLATION.cast_signed()) => {
+            Ok(None)
+        }
+        opened => opened.map(Some),
+    }
+}
+
+/// Not every file system can replace a file that is open, so it is closed first.
+pub fn rename_and_unlock(held: File, from: &Path, to: &Path) -> io::Result<()> {
+    drop(held);
+    fs::rename(from, to)
+}
+
+pub struct DirectoryLock {
+    _file: File,
+}
+
+impl DirectoryLock {
+    pub fn take(dir: &Path) -> io::Result<Option<Self>> {
+        let file = open_locked(&dir.join(DIRECTORY_LOCK_FILE), &mut temporary())?;
+        Ok(file.map(|file| Self { _file: file }))
+    }
+
+    /// Windows documents no way to sync a directory. NTFS writes a rename to its journal.
+    pub fn sync(&self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+/// Options for a file that Windows deletes when it is closed, even if the process is killed.
+fn temporary() -> OpenOptions {
+    let mut options = File::options();
+    options.write(true).create(true).truncate(false);
+    options.custom_flags(FILE_FLAG_DELETE_ON_CLOSE);
+    options
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn drives_shares_and_dots_are_not_taken_for_forbidden_names() {
+        for path in [
+            r"C:\a\b.db",
+            r"\\host\share\a",
+            r"\\?\C:\a",
+            r"..\a\.\b",
+            "C:/a/b",
+        ] {
+            check_name(Path::new(path)).unwrap();
+        }
+    }
+
+    #[test]
+    fn the_slash_before_a_drive_is_not_part_of_the_path() {
+        assert_eq!(path_in_url("/C:/a/b.db"), "C:/a/b.db");
+        assert_eq!(path_in_url("/a/b.db"), "/a/b.db");
+    }
+}
