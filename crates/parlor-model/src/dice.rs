@@ -92,7 +92,7 @@ impl Roll {
         let mut next = 0;
         loop {
             // Never negative, and the cast saturates.
-            let gap = ((1.0 - self.unit()).ln() / (-probability).ln_1p()) as usize;
+            let gap = (libm::log(1.0 - self.unit()) / libm::log1p(-probability)) as usize;
             next = gap.saturating_add(next);
             if next >= n {
                 return selected;

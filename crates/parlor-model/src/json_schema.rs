@@ -326,6 +326,6 @@ impl ValuePath<'_> {
 }
 
 /// A key as a segment of a JSON pointer (RFC 6901).
-pub(crate) fn escape(key: &str) -> String {
+pub fn escape(key: &str) -> String {
     key.replace('~', "~0").replace('/', "~1")
 }

@@ -153,7 +153,7 @@ impl Scale {
         let lines = volume.lines.max(1) as f64;
         let weighted = |asked: &QueryWord| {
             let with = (asked.lines as f64).min(lines);
-            let weight = (1.0 + (lines - with + 0.5) / (with + 0.5)).ln();
+            let weight = libm::log(1.0 + (lines - with + 0.5) / (with + 0.5));
             (asked.word.clone(), weight)
         };
         Self {
@@ -189,7 +189,7 @@ impl Scale {
 pub fn nearness(age: TimeDelta, half_life: TimeDelta) -> f64 {
     let age = age.as_seconds_f64();
     let half_life = half_life.as_seconds_f64();
-    (-(age / half_life)).exp2().clamp(0.0, 1.0)
+    libm::exp2(-(age / half_life)).clamp(0.0, 1.0)
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ mod former;
 mod merge;
 mod narration;
 mod options;
+mod personas;
 
 pub use crate::id::SeatNumber;
 pub use crate::talk_options::{NOTE_CHARS_MAX, TalkChange, TalkOptions, TalkSetup};
@@ -65,6 +66,9 @@ pub struct RoomState {
     /// The members who had a seat when the author's note was last changed. Empty for the note that a talk began with.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub note_audience: Vec<SeatNumber>,
+    /// Who the people at these seats are here.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub personas: BTreeMap<SeatNumber, SeatPersona>,
     /// The lines up to this order were said while the room was still a chat. They are left out of prompts while anybody
     /// else is listening.
     pub confided_through: u32,
@@ -109,6 +113,15 @@ pub struct RoomState {
     /// How many times somebody has been added to the audience of earlier lines. An edit that began before such a change
     /// starts over.
     pub admissions: u32,
+}
+
+/// The persona that a person has chosen in a room.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SeatPersona {
+    /// The id of a persona of the account at this seat. That persona may have been deleted since.
+    pub id: Uuid,
+    /// True if it was chosen while the talk was a chat, which makes it as private as the chat's lines.
+    pub is_from_chat: bool,
 }
 
 /// What a person has missed since the process that holds their connection was presumed dead.
@@ -274,6 +287,11 @@ pub struct RoomLine {
 }
 
 impl RoomLine {
+    /// The time that people and characters are told. It differs from `at` for an imported line.
+    pub fn said_at(&self) -> DateTime<Utc> {
+        self.changes.first_said_at.unwrap_or(self.at)
+    }
+
     /// The line's mark of care, if the mark is due to a crisis.
     pub fn crisis_care(&self) -> Option<&LineCare> {
         self.care.as_ref().filter(|care| care.is_crisis())

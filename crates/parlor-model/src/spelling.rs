@@ -52,7 +52,7 @@ pub(crate) fn list<'c>(words: impl IntoIterator<Item = &'c str>) -> String {
 }
 
 /// Truncates text to fit into a message, without control characters.
-pub(crate) fn shorten(text: &str) -> String {
+pub fn shorten(text: &str) -> String {
     const CHARS_MAX: usize = 60;
     let clean = |c: char| if c.is_control() { ' ' } else { c };
     let mut short: String = text.chars().take(CHARS_MAX).map(clean).collect();

@@ -27,6 +27,15 @@ pub enum StoryDate {
 pub struct InvalidStoryDate;
 
 impl StoryDate {
+    /// The time that macros show when the clock says `now`; `None` if this date is not one of our calendar.
+    pub(crate) fn time_at(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+        match self {
+            Self::Real => Some(now),
+            Self::Day(day) => Some(day.and_time(now.time()).and_utc()),
+            Self::None | Self::Words(_) => None,
+        }
+    }
+
     /// Reads a date as authors and games write it.
     pub fn parse(text: &str) -> Result<Self, InvalidStoryDate> {
         let text = text.trim();

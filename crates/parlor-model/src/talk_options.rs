@@ -2,11 +2,14 @@
 
 use crate::text::without_invisible;
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 
 /// Longest title of a session, in characters.
 pub const TITLE_CHARS_MAX: usize = 80;
 /// The longest author's note, in characters.
 pub const NOTE_CHARS_MAX: usize = 2_000;
+/// The longest greeting of which a talk keeps a copy, in bytes.
+const KEPT_GREETING_BYTES_MAX: usize = 32 << 10;
 
 /// The options of a chat or a room. A branch inherits those of its source.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,6 +17,8 @@ pub const NOTE_CHARS_MAX: usize = 2_000;
 pub struct TalkOptions {
     /// Which of the card's greetings opens it ([`crate::Character::greeting`]).
     pub greeting: usize,
+    #[serde(skip_serializing_if = "KeptGreeting::is_none")]
+    pub kept_greeting: KeptGreeting,
     /// An author's note: what the characters are to keep in mind in this talk alone.
     pub note: String,
     /// True if the characters recall nothing from other talks during this one.
@@ -21,9 +26,64 @@ pub struct TalkOptions {
     /// True if those who join a former chat may learn what was said in it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub shares_story: bool,
+    /// True if it began with the lines of a file. Its greeting is among those, so the card's is left out.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_imported: bool,
+    /// Who the owner is in a chat. A room has one for each person ([`crate::room::RoomState::personas`]).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub persona: Option<ChosenPersona>,
+}
+
+/// A greeting's text with its macros, as it was when it was chosen, so that editing the card doesn't change the talk.
+/// It is empty if the card had no greeting. Without one, the card's current text is used.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptGreeting(pub(crate) Option<String>);
+
+impl KeptGreeting {
+    fn of(number: usize, greeter: Option<&impl Greeter>) -> Self {
+        let text = greeter.and_then(|greeter| greeter.greeting_source(number));
+        Self(text.filter(|text| text.len() <= KEPT_GREETING_BYTES_MAX))
+    }
+
+    fn is_none(&self) -> bool {
+        self.0.is_none()
+    }
+}
+
+/// What a talk holds of a persona. The description is read from the account for each answer.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChosenPersona {
+    pub id: Uuid,
+    pub name: String,
+}
+
+/// A change of the persona in a talk. As JSON it is the new value of [`TalkOptions::persona`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(untagged)]
+pub enum PersonaChoice {
+    /// The person appears under the name of their account.
+    Themselves,
+    As(ChosenPersona),
+}
+
+impl PersonaChoice {
+    pub fn persona(&self) -> Option<&ChosenPersona> {
+        match self {
+            Self::Themselves => None,
+            Self::As(persona) => Some(persona),
+        }
+    }
 }
 
 impl TalkOptions {
+    /// The options of a talk for which nothing was chosen.
+    pub fn greeted_by(greeter: &impl Greeter) -> Self {
+        Self {
+            kept_greeting: KeptGreeting::of(0, Some(greeter)),
+            ..Self::default()
+        }
+    }
+
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -32,11 +92,17 @@ impl TalkOptions {
         if let Some(greeting) = change.greeting {
             self.greeting = greeting;
         }
+        if let Some(kept) = &change.kept_greeting {
+            self.kept_greeting.clone_from(kept);
+        }
         if let Some(shares) = change.shares_story {
             self.shares_story = shares;
         }
         if let Some(note) = &change.note {
             self.note.clone_from(note);
+        }
+        if let Some(choice) = &change.persona {
+            self.persona = choice.persona().cloned();
         }
     }
 }
@@ -56,10 +122,16 @@ pub struct TalkChange {
     pub title: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub greeting: Option<usize>,
+    /// [`Self::checked`] sets it to go with `greeting`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub kept_greeting: Option<KeptGreeting>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_story: Option<bool>,
+    /// In a room, every person may change this for themselves.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub persona: Option<PersonaChoice>,
 }
 
 /// The character whose greeting opens a talk.
@@ -67,6 +139,9 @@ pub trait Greeter {
     fn name(&self) -> &str;
 
     fn has_greeting(&self, number: usize) -> bool;
+
+    /// The greeting's text with its macros; empty if the card has no such greeting, and `None` without a card.
+    fn greeting_source(&self, number: usize) -> Option<String>;
 }
 
 impl TalkChange {
@@ -78,6 +153,9 @@ impl TalkChange {
         Ok(Self {
             title: self.title.as_deref().map(checked_title).transpose()?,
             note: self.note.as_deref().map(checked_note).transpose()?,
+            kept_greeting: self
+                .greeting
+                .map(|number| KeptGreeting::of(number, greeter)),
             ..self
         })
     }
@@ -98,6 +176,7 @@ impl TalkChoices {
     ) -> Result<TalkSetup, InvalidTalkOption> {
         let title = &mut self.changeable.title;
         title.take_if(|title| without_invisible(title).is_empty());
+        self.changeable.greeting.get_or_insert(0);
         let chosen = self.changeable.checked(greeter)?;
 
         let mut options = TalkOptions {
@@ -120,6 +199,21 @@ pub struct InvalidTalkOption {
     /// The error code in responses.
     pub code: &'static str,
     remedy: String,
+}
+
+impl InvalidTalkOption {
+    pub(crate) fn new(field: &'static str, code: &'static str, remedy: impl Into<String>) -> Self {
+        let remedy = remedy.into();
+        Self {
+            field,
+            code,
+            remedy,
+        }
+    }
+}
+
+pub(crate) fn is_unprintable(c: char) -> bool {
+    c.is_control() && !c.is_whitespace()
 }
 
 fn checked_title(text: &str) -> Result<String, InvalidTalkOption> {
@@ -156,7 +250,6 @@ fn check_greeting(number: usize, greeter: Option<&impl Greeter>) -> Result<(), I
 
 fn checked_note(text: &str) -> Result<String, InvalidTalkOption> {
     let note = text.trim();
-    let is_unprintable = |c: char| c.is_control() && !c.is_whitespace();
     if note.chars().count() <= NOTE_CHARS_MAX && !note.contains(is_unprintable) {
         return Ok(note.to_owned());
     }

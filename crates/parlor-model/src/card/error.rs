@@ -22,6 +22,8 @@ pub enum CardError {
         /// The limit, in bytes.
         max: usize,
     },
+    #[error("a card can have at most {max} {what}: remove some")]
+    TooMany { what: &'static str, max: usize },
     #[error("the PNG picture is damaged: {0}")]
     Png(String),
     #[error("the PNG picture holds no character card: it has no text 'chara' or 'ccv3'")]

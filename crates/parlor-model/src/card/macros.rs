@@ -25,7 +25,6 @@ const EMPTY_MACROS: &[&str] = &[
     "comment",
     "hidden_key",
     "original",
-    "persona",
     "description",
     "personality",
     "scenario",
@@ -54,6 +53,7 @@ const TEXT_MACROS: &[&str] = &[
     "agentname",
     "user",
     "user1",
+    "persona",
     "name1",
     "newline",
     "br",
@@ -78,6 +78,8 @@ pub struct MacroValues {
     pub me: String,
     /// `{{user}}`: whom the character speaks to.
     pub other: String,
+    /// `{{persona}}`: how that person describes themselves.
+    pub persona: String,
     /// Dice of the line: `{{random:..}}` and `{{roll:..}}`.
     pub dice: Dice,
     /// Dice of the conversation: `{{pick:..}}` picks the same for all its lines.
@@ -258,6 +260,7 @@ impl<'a> Filler<'a> {
                 self.push(&filling.me);
             }
             ("user" | "user1" | "name1", None) => self.push(&filling.other),
+            ("persona", None) => self.push(&filling.persona),
             ("original", None) => self.push(self.original.unwrap_or_default()),
             ("newline" | "br", None) => self.push("\n"),
             ("space", None) => self.push(" "),

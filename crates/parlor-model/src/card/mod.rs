@@ -19,16 +19,19 @@ mod notes;
 mod picture;
 pub mod png;
 mod sides;
+mod text;
 mod words;
 
 pub use error::CardError;
 pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
+pub use lore::entry_text::LoreEntryText;
 pub use lore::file::Lorebook;
 pub use macros::{MacroValues, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
+pub use text::CardText;
 pub use words::ExampleLine;
 
 use crate::dice::Dice;
@@ -231,6 +234,7 @@ impl Card {
         let nobody_yet = MacroValues {
             me: self.fields.nickname.clone().unwrap_or_else(|| self.name()),
             other: "the other".to_owned(),
+            persona: String::new(),
             dice,
             lasting: dice,
             at: None,

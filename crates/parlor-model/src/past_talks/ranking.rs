@@ -67,7 +67,7 @@ impl<'a> Past<'a> {
     /// Returns the inverse document frequency of a word that occurs in `with` lines.
     pub(super) fn rarity(&self, with: usize) -> f32 {
         let others = self.line_count().saturating_sub(with);
-        (1.0 + (others as f32 + 0.5) / (with as f32 + 0.5)).ln()
+        libm::logf(1.0 + (others as f32 + 0.5) / (with as f32 + 0.5))
     }
 
     pub(super) fn line_count(&self) -> usize {

@@ -4,7 +4,6 @@ use super::{Prompt, Purpose};
 use crate::card::MacroValues;
 use crate::card::limits::LORE_TOKENS_MAX;
 use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
-use crate::story_date::StoryDate;
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
@@ -15,13 +14,16 @@ impl MacroValues {
             _ => &prompt.to,
         };
         let conversation = prompt.conversation.map(|id| id.0);
-        let at = match prompt.chat.as_ref().map(|chat| chat.calendar.today()) {
-            None | Some(StoryDate::Real) => prompt.at,
-            Some(StoryDate::Day(day)) => prompt.at.map(|now| day.and_time(now.time()).and_utc()),
-            Some(StoryDate::None | StoryDate::Words(_)) => None,
+        let at = match &prompt.chat {
+            None => prompt.at,
+            Some(chat) => prompt.at.and_then(|now| chat.calendar.today().time_at(now)),
         };
+        // It is folded into one line, so that none of it can begin a line of the card's text.
+        let persona = prompt.addressed_persona().into_iter();
+        let persona = persona.flat_map(|persona| persona.description.split_whitespace());
         Self {
             at,
+            persona: Vec::from_iter(persona).join(" "),
             ..Self::new(&prompt.speaker, to, conversation, prompt.dice)
         }
     }

@@ -2,10 +2,12 @@
 
 mod card;
 mod memories;
+mod outline;
 mod plot;
 
 pub use card::lore_for;
 pub use memories::{MemorySource, PromptMemories, RecalledLine};
+pub use outline::{PromptOutline, PromptPart, PromptPartKind};
 pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction};
 
 use crate::card::lore::Lore;
@@ -89,6 +91,15 @@ pub struct HearingMark {
     pub is_secret: bool,
 }
 
+/// A person's description of who they are in this talk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PromptPersona {
+    /// Their name in the talk.
+    pub name: Name,
+    /// May be empty.
+    pub description: String,
+}
+
 /// The extra parts of a prompt for a line addressed to a person.
 #[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
@@ -103,6 +114,8 @@ pub struct ChatPrompt {
     pub greeting: Option<usize>,
     /// The author's note of the talk.
     pub authors_note: String,
+    /// The personas of the people who will hear the line.
+    pub personas: Vec<PromptPersona>,
     pub memories: PromptMemories,
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
@@ -211,6 +224,12 @@ impl Prompt {
             .filter(|line| line.from != self.speaker.name);
         let is_short = |line: &PromptLine| line.text.chars().count() <= HELLO_CHARS_MAX;
         heard.next().is_some_and(is_short) && heard.next().is_none()
+    }
+
+    /// The persona of the person who is addressed, if they have one here.
+    pub fn addressed_persona(&self) -> Option<&PromptPersona> {
+        let mut personas = self.chat.as_ref()?.personas.iter();
+        personas.find(|persona| self.to.contains(&persona.name))
     }
 
     /// What a program has sent along with the lines, if the request comes from one.

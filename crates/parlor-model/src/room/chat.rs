@@ -2,7 +2,7 @@
 
 use super::{
     MemberStanding, NARRATOR_SEAT, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
-    SeatNumber,
+    SeatNumber, SeatPersona, TalkOptions,
 };
 use crate::conversation::SpeakerRole;
 use crate::name::Name;
@@ -49,6 +49,10 @@ impl Room {
             account: Some(session.owner),
             ..member(PERSON_SEAT, person)
         };
+        let persona = session.options.persona.iter().map(|persona| SeatPersona {
+            id: persona.id,
+            is_from_chat: true,
+        });
 
         Self {
             id: session.id,
@@ -60,7 +64,11 @@ impl Room {
             state: RoomState {
                 title: session.title.clone().unwrap_or_default(),
                 branched_from: session.branched_from.clone(),
-                options: session.options.clone(),
+                options: TalkOptions {
+                    persona: None,
+                    ..session.options.clone()
+                },
+                personas: persona.map(|persona| (PERSON_SEAT, persona)).collect(),
                 lines: session.lines,
                 seats: PERSON_SEAT,
                 ..RoomState::default()

@@ -10,6 +10,7 @@ impl Room {
         let mut options = self.state.options.clone();
         if account != self.owner {
             options.note.clear();
+            options.kept_greeting.0 = None;
             options.shares_story = false;
         }
         options
@@ -59,5 +60,7 @@ impl Room {
             self.state.note_audience = self.seated().map(|member| member.seat).collect();
         }
         self.state.options.apply(change);
+        // In a room it belongs to a seat: see `Self::choose_persona`.
+        self.state.options.persona = None;
     }
 }

@@ -3,6 +3,7 @@
 use super::SessionLine;
 use super::continuation::joined;
 use crate::session::line_plot::{LinePlot, PlotMark};
+use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of versions kept of a line; the oldest are dropped.
@@ -29,6 +30,9 @@ pub struct LineChanges {
     /// The plot marks of all its versions.
     #[serde(skip_serializing_if = "LinePlot::is_empty")]
     pub plot: LinePlot,
+    /// For an imported line: when it was said. The line's own time is that of the import.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_said_at: Option<DateTime<Utc>>,
 }
 
 impl LineChanges {
@@ -97,6 +101,7 @@ impl LineChanges {
             && self.plot.is_empty()
             && !self.false_alarm
             && self.cut_off.is_empty()
+            && self.first_said_at.is_none()
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such

@@ -1,10 +1,9 @@
 //! Converts cards to characters, and back.
 
-use super::{Character, Origin};
+use super::{Character, GreetingMoment, Origin};
 use crate::card::{Card, MacroValues, Members};
 use crate::dice::Dice;
 use crate::name::{Name, Slug};
-use crate::nameless::said_to;
 use serde_json::json;
 use std::sync::Arc;
 use uuid::Uuid;
@@ -57,17 +56,18 @@ impl MacroValues {
     /// The macro values for a line that `speaker` says to `to` (display names) in `conversation`, with the line's
     /// dice.
     pub fn new(speaker: &Character, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
-        let nickname = speaker
-            .card
-            .as_ref()
-            .and_then(|card| card.fields().nickname.clone());
+        Self::named(speaker.name_in_macros(), to, conversation, dice)
+    }
+
+    pub(super) fn named(me: String, to: &[Name], conversation: Option<Uuid>, dice: Dice) -> Self {
         Self {
-            me: nickname.unwrap_or_else(|| speaker.name.to_string()),
+            me,
             other: if to.is_empty() {
                 "everybody".to_owned()
             } else {
                 to.join(", ")
             },
+            persona: String::new(),
             dice,
             lasting: conversation.map_or(dice, |id| dice.about(id)),
             at: None,
@@ -77,24 +77,31 @@ impl MacroValues {
 
 impl Character {
     /// The first message of the character's card, which greets people it has not talked with yet.
-    pub fn first_words(&self, to: &[Name]) -> Option<String> {
-        self.greeting(0, to)
+    pub fn first_words(&self, to: &[Name], moment: GreetingMoment) -> Option<String> {
+        self.greeting(0, to, moment)
     }
 
     /// All greetings that [`Self::greeting`] returns, each with its number.
-    pub fn greetings(&self, to: &[Name]) -> Vec<(usize, String)> {
+    pub fn greetings(&self, to: &[Name], moment: GreetingMoment) -> Vec<(usize, String)> {
         let all = self.card.iter().flat_map(|card| card.greetings(false));
-        all.filter_map(|(number, _)| Some((number, self.greeting(number, to)?)))
+        all.filter_map(|(number, _)| Some((number, self.greeting(number, to, moment)?)))
             .collect()
     }
 
     /// The card's first message (0), or one of its other greetings. `None` if it has none with this number.
-    pub fn greeting(&self, number: usize, to: &[Name]) -> Option<String> {
+    pub fn greeting(&self, number: usize, to: &[Name], moment: GreetingMoment) -> Option<String> {
+        moment.fill(self.greeting_text(number)?, self.name_in_macros(), to)
+    }
+
+    pub(super) fn greeting_text(&self, number: usize) -> Option<&str> {
         let mut greetings = self.card.as_ref()?.greetings(false);
-        let (_, text) = greetings.find(|(found, _)| *found == number)?;
-        let macros = MacroValues::new(self, to, None, Dice::new(0, Uuid::nil()));
-        let words = macros.fill("greeting", text);
-        let words = said_to(to, words.trim().to_owned());
-        (!words.is_empty()).then_some(words)
+        Some(greetings.find(|(found, _)| *found == number)?.1)
+    }
+
+    /// What `{{char}}` stands for.
+    pub(super) fn name_in_macros(&self) -> String {
+        let card = self.card.as_ref();
+        let nickname = card.and_then(|card| card.fields().nickname.clone());
+        nickname.unwrap_or_else(|| self.name.to_string())
     }
 }

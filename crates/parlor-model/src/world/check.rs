@@ -23,6 +23,8 @@ use crate::world::file::WorldFile;
 use crate::world::{DialectKind, DialectSpec, World};
 pub use cards::CardReaders;
 use context::CheckContext;
+pub use context::with_slashes;
+pub use document::BACKSLASH_HELP;
 use document::Document;
 use findings::Findings;
 pub use located_file::{LocatedFile, schema_of};

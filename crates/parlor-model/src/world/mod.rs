@@ -21,6 +21,7 @@ mod visiting;
 pub use crate::card::Style;
 pub use crate::pace::{InvalidPace, Pace};
 pub use file::{Memory, PeopleMemory, Trigger};
+pub use greeting::GreetingMoment;
 pub use index::CastIndex;
 pub use llm::{Llm, OnFailure};
 pub use place::Place;
@@ -83,9 +84,20 @@ pub struct World {
     pub places: Vec<Arc<Place>>,
     pub topics: Vec<Topic>,
     pub plot: Arc<WorldPlot>,
+    /// Set by the server that runs the world.
+    pub edition: WorldEdition,
     /// Filled by [`World::indexed`], as is `setting`.
     pub index: CastIndex,
     pub setting: Arc<Setting>,
+}
+
+/// Says which reading of its file a running world comes from.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct WorldEdition {
+    /// A process gives each reading a new number. It stays the same when characters join from the catalogue.
+    pub number: u64,
+    /// The absolute path of the file. A bundled world has none.
+    pub file: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]

@@ -341,7 +341,7 @@ impl UnusedSettings {
 }
 
 /// A list of strings, which may also be written as one comma-separated string.
-fn texts(object: &Members, key: &str) -> Vec<String> {
+pub(super) fn texts(object: &Members, key: &str) -> Vec<String> {
     let one = object.text(key);
     if one.is_empty() {
         object.texts(key, LORE_ENTRIES_MAX)

@@ -1,5 +1,6 @@
 //! Standalone lorebook files, which can be added to a character.
 
+use super::entry_text::LoreEntryText;
 use super::forms;
 use crate::card::members::Members;
 use crate::card::{Card, CardError};
@@ -30,6 +31,43 @@ impl Lorebook {
         self.entries.len()
     }
 
+    /// Its entries as they are added to another book.
+    pub fn entry_texts(&self) -> Vec<LoreEntryText> {
+        let entries = self.entries.iter().map(|entry| self.on_its_own(entry));
+        entries.map(LoreEntryText::of).collect()
+    }
+
+    /// What Parlor doesn't use of its entries, in the words that a card with them would get.
+    pub fn warnings(&self) -> Vec<String> {
+        let mut book = self.book.clone();
+        book.put("entries", &self.entries);
+        let mut warnings = Vec::new();
+        super::Book::read(&book, &mut warnings);
+        warnings
+    }
+
+    /// The settings of the whole book that its entries can't take along, in words.
+    pub fn settings_left_behind(&self) -> Vec<&'static str> {
+        let has_budget = self.book.number("token_budget").is_some_and(|n| n > 0.0);
+        let is_recursive = self.book.flag("recursive_scanning") == Some(true);
+        let settings = [
+            has_budget.then_some("token budget"),
+            is_recursive.then_some("recursive scanning"),
+        ];
+        settings.into_iter().flatten().collect()
+    }
+
+    /// An entry with the book's scan depth, unless it has its own.
+    fn on_its_own(&self, entry: &Members) -> Members {
+        let mut entry = entry.clone();
+        if let Some(depth) = self.book.number("scan_depth") {
+            let mut extensions = entry.object("extensions").unwrap_or_default();
+            extensions.put_missing("scan_depth", &depth);
+            entry.put("extensions", &extensions);
+        }
+        entry
+    }
+
     /// The book as part of a card, with its entries appended to those of `old`.
     fn joined(&self, old: Option<Members>) -> Members {
         let Some(mut book) = old else {
@@ -40,15 +78,7 @@ impl Lorebook {
         };
 
         let mut entries = forms::entries(&book, usize::MAX);
-        entries.extend(self.entries.iter().map(|entry| {
-            let mut entry = entry.clone();
-            if let Some(depth) = self.book.number("scan_depth") {
-                let mut extensions = entry.object("extensions").unwrap_or_default();
-                extensions.put_missing("scan_depth", &depth);
-                entry.put("extensions", &extensions);
-            }
-            entry
-        }));
+        entries.extend(self.entries.iter().map(|entry| self.on_its_own(entry)));
 
         let budget = |book: &Members| book.number("token_budget").filter(|n| *n > 0.0);
         match (budget(&book), budget(&self.book)) {

@@ -10,6 +10,7 @@ mod active;
 mod budget;
 mod decorators;
 mod entry;
+pub(in crate::card) mod entry_text;
 pub(in crate::card) mod file;
 pub(in crate::card) mod forms;
 mod keys;

@@ -32,7 +32,8 @@ impl CheckContext<'_> {
         path: &str,
         parse: fn(&[u8]) -> Result<T, CardError>,
     ) -> Option<T> {
-        if !self.check_inside(path, at) || self.is_full() {
+        let path = &self.path_inside(path, at)?;
+        if self.is_full() {
             return None;
         }
         let parsed = (self.read)(path).and_then(|bytes| {

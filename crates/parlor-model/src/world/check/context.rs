@@ -2,6 +2,7 @@
 //! as a JSON pointer. If the pointer names a missing value, the innermost table around it is used.
 
 use super::Vocabulary;
+use super::document::BACKSLASH_HELP;
 use super::document::Document;
 use super::findings::{Diagnosis, Findings};
 use crate::spelling::{shorten, suggest};
@@ -70,18 +71,30 @@ impl CheckContext<'_> {
         }
     }
 
-    /// True for a relative path that stays below the directory it starts from, on every system. Any other is
-    /// reported.
-    pub(super) fn check_inside(&self, path: &str, at: &str) -> bool {
-        let is_inside = !path.contains(['\\', ':'])
-            && !path.chars().any(char::is_control)
-            && path.split('/').all(|part| !part.is_empty() && part != "..");
-        if !is_inside {
-            let path = shorten(path);
-            let message = format!("'{path}' is not inside the directory of this file");
-            let help = "write a relative path without '..', with / between its parts";
-            self.report_with_help(at, message, help);
-        }
-        is_inside
+    /// Returns a relative path in its plain form if it stays below the directory it starts from, on every system. Any
+    /// other is reported.
+    pub(super) fn path_inside(&self, written: &str, at: &str) -> Option<String> {
+        let path = with_slashes(written);
+        let is_inside =
+            !path.contains(':') && path.split('/').all(|part| !part.is_empty() && part != "..");
+        let help = if path.chars().any(char::is_control) {
+            BACKSLASH_HELP
+        } else if is_inside {
+            return Some(path);
+        } else {
+            "write a relative path without '..', with / between its parts"
+        };
+
+        let message = format!(
+            "'{}' is not inside the directory of this file",
+            shorten(written)
+        );
+        self.report_with_help(at, message, help);
+        None
     }
+}
+
+/// A path from a world file with `/` between its parts. On every system, the file may have `\` there instead.
+pub fn with_slashes(path: &str) -> String {
+    path.strip_prefix(".\\").unwrap_or(path).replace('\\', "/")
 }

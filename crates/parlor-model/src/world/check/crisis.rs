@@ -20,9 +20,9 @@ pub(super) fn check(context: &CheckContext<'_>, file: &WorldFile) -> Arc<CrisisH
 
     for (index, path) in table.files.iter().enumerate() {
         let at = &format!("/crisis/files/{index}");
-        if !context.check_inside(path, at) {
+        let Some(path) = &context.path_inside(path, at) else {
             continue;
-        }
+        };
         if context.is_full() {
             break;
         }

@@ -153,7 +153,8 @@ impl DialectCheck<'_> {
             self.context
                 .report_with_help(&self.at("rules"), message, "keep one of them");
         }
-        if !self.context.check_inside(path, &self.at("file")) || self.context.is_full() {
+        let path = &self.context.path_inside(path, &self.at("file"))?;
+        if self.context.is_full() {
             return None;
         }
 

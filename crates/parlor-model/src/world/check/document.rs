@@ -15,6 +15,8 @@ pub(super) const SOURCE_BYTES_MAX: usize = 32 << 20;
 pub(super) const DEPTH_MAX: usize = 64;
 /// With more syntax errors than this, checking stops.
 const SYNTAX_ERRORS_MAX: usize = 200;
+/// The remedy for a Windows path in double quotes.
+pub const BACKSLASH_HELP: &str = "in double quotes a backslash begins an escape: put a Windows path in single quotes, or write / for \\";
 
 pub(super) struct Document<'s> {
     root: Spanned<DeValue<'s>>,
@@ -166,6 +168,10 @@ fn syntax(message: &str, at: Option<&str>) -> (String, Option<String>) {
             };
             (format!("'{text}' is not a valid value"), Some(right))
         }
+        (message, _) if message.contains("escaped value") || message.contains("unicode value") => (
+            format!("not TOML: {message}"),
+            Some(BACKSLASH_HELP.to_owned()),
+        ),
         (message, Some(text)) => (format!("not TOML: {message}, at '{text}'"), None),
         (message, None) => (format!("not TOML: {message}"), None),
     }

@@ -16,13 +16,13 @@ pub(super) fn find(
     cast: &mut [Character],
 ) -> BTreeMap<Slug, Face> {
     let mut faces = BTreeMap::new();
-    let Some(directory) = directory.map(|name| name.trim_end_matches('/')) else {
+    let Some(directory) = directory.map(|name| name.trim_end_matches(['/', '\\'])) else {
         return faces;
     };
     let at = "/world/faces";
-    if !context.check_inside(directory, at) {
+    let Some(directory) = context.path_inside(directory, at) else {
         return faces;
-    }
+    };
 
     let mut total_bytes = 0;
     for character in cast {

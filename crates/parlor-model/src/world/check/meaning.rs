@@ -13,7 +13,7 @@ use crate::world::file::{ScheduleTable, WorldFile};
 use crate::world::schedule::ScheduleError;
 use crate::world::{
     Access, CastIndex, DialectSpec, InvalidPace, Pace, Schedule, Topic, TriggerStart, Visiting,
-    World,
+    World, WorldEdition,
 };
 use chrono::NaiveDate;
 use serde_json::Value;
@@ -87,6 +87,7 @@ impl CheckContext<'_> {
             places: places.list.into_iter().map(Arc::new).collect(),
             topics,
             plot: Arc::new(plot),
+            edition: WorldEdition::default(),
             index: CastIndex::default(),
             setting: Arc::default(),
         };

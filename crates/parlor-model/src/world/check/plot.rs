@@ -178,6 +178,7 @@ impl PlotCheck<'_> {
             culprit,
             truth: table.truth.trim().to_owned(),
             facts_min: table.facts_min,
+            hides_solution: table.hide_solution,
         })
     }
 }

@@ -2,6 +2,7 @@
 
 use super::CastCircle;
 use crate::past_talks::{TermRun, TermSet};
+use crate::spelling::shorten;
 use crate::{Character, FactId, Slug};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -14,6 +15,8 @@ pub const FACTS_MAX: usize = 20_000;
 #[derive(Debug, Clone)]
 pub struct Fact {
     pub id: FactId,
+    /// Its `id` in the world file, if it has one.
+    pub name: Option<String>,
     pub text: String,
     pub terms: TermSet,
     pub known_by: CastCircle,
@@ -31,6 +34,10 @@ pub struct Fact {
     /// What suspects in a mystery answer when it is put to them as a note.
     pub replies: BTreeMap<Slug, String>,
     pub question: FactQuestion,
+    /// The suspects in a mystery whom it rules out.
+    pub clears: CastCircle,
+    /// The suspects in a mystery to whom it points.
+    pub accuses: CastCircle,
 }
 
 /// The question that a mystery offers for a fact.
@@ -65,6 +72,7 @@ impl Fact {
     pub fn new(id: FactId, text: String, known_by: CastCircle) -> Self {
         Self {
             id,
+            name: None,
             terms: TermSet::of(&text),
             text,
             known_by,
@@ -76,6 +84,8 @@ impl Fact {
             gossip: None,
             replies: BTreeMap::new(),
             question: FactQuestion::default(),
+            clears: CastCircle::default(),
+            accuses: CastCircle::default(),
         }
     }
 
@@ -92,6 +102,24 @@ impl Fact {
     /// True for a secret, and for a lie that covers one.
     pub fn is_guarded(&self) -> bool {
         self.is_secret() || self.covers.is_some()
+    }
+
+    /// True if it says whom it clears or accuses.
+    pub fn names_suspects(&self) -> bool {
+        !self.clears.0.is_empty() || !self.accuses.0.is_empty()
+    }
+
+    /// The bond that a character must have with a person before telling them this fact.
+    pub fn trust_needed(&self) -> Option<f64> {
+        match &self.secrecy {
+            FactSecrecy::Until(condition) => condition.trust,
+            FactSecrecy::None | FactSecrecy::Kept => None,
+        }
+    }
+
+    /// How a message to its author refers to it: by its id, or else by its first words.
+    pub fn label(&self) -> String {
+        format!("'{}'", shorten(self.name.as_ref().unwrap_or(&self.text)))
     }
 
     /// The facts that a person must know before they are told this one.

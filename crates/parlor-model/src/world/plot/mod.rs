@@ -53,6 +53,11 @@ pub(super) fn id_of_fact(world: &str, name: &str) -> FactId {
 }
 
 impl WorldPlot {
+    /// True for a mystery whose owner doesn't want to see the solution.
+    pub fn hides_solution(&self) -> bool {
+        (self.mystery.as_ref()).is_some_and(|mystery| mystery.hides_solution)
+    }
+
     /// The plot of a line whose answers may take only these actions. `None` allows all.
     ///
     /// # Errors
@@ -90,6 +95,8 @@ pub struct Mystery {
     pub culprit: Slug,
     pub truth: String,
     pub facts_min: usize,
+    /// True if the file's owner wants to play it, and must not be shown the solution by accident.
+    pub hides_solution: bool,
 }
 
 /// A line that tells a fact or makes an accusation, in a talk in which the player has or had

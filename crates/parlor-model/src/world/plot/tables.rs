@@ -52,6 +52,13 @@ pub struct FactTable {
     /// In a mystery: the ids of facts that a player must know before the question for this fact is offered.
     #[schemars(length(max = 100))]
     pub question_after: Vec<String>,
+    /// In a mystery: the suspects who can't have done it, given this fact. `parlor check` proves from these keys that
+    /// the case can be solved. A lie clears nobody once it is exposed.
+    #[schemars(length(max = 1000))]
+    pub clears: Vec<String>,
+    /// In a mystery: the suspects to whom this fact points, rightly or not.
+    #[schemars(length(max = 1000))]
+    pub accuses: Vec<String>,
 }
 
 /// A condition on a person. All of its parts must hold.
@@ -134,4 +141,7 @@ pub struct MysteryTable {
     pub truth: String,
     /// How many facts a player must have been told before they may accuse.
     pub facts_min: usize,
+    /// Set this if you want to play the mystery yourself: `parlor check` then doesn't print the solution, and the
+    /// editor asks before it shows the file.
+    pub hide_solution: bool,
 }

@@ -4,7 +4,7 @@ use super::PlotCheck;
 use crate::json_schema::escape;
 use crate::world::plot::tables::FactTable;
 use crate::world::plot::{
-    CircleMember, FACT_CHARS_MAX, Fact, FactQuestion, FactSecrecy, derived_question,
+    CastCircle, CircleMember, FACT_CHARS_MAX, Fact, FactQuestion, FactSecrecy, derived_question,
 };
 use crate::{FactId, Slug};
 use std::collections::{BTreeMap, HashMap, HashSet};
@@ -59,6 +59,9 @@ impl PlotCheck<'_> {
 
         let known_by = self.circle(table.known_by.as_deref(), &at("known_by"));
         Fact {
+            name: table.id.clone(),
+            clears: self.suspects(&table.clears, &at("clears")),
+            accuses: self.suspects(&table.accuses, &at("accuses")),
             secrecy: match &table.tell_if {
                 Some(condition) => FactSecrecy::Until(self.condition(condition, &at("tell_if"))),
                 None if table.secret => FactSecrecy::Kept,
@@ -75,6 +78,15 @@ impl PlotCheck<'_> {
             question: self.question(table, &at("question_after")),
             ..Fact::new(self.id_of(index), text.to_owned(), known_by)
         }
+    }
+
+    fn suspects(&self, written: &[String], at: &str) -> CastCircle {
+        if !written.is_empty() && self.file.mystery.is_none() {
+            let help = "add a table [mystery], or leave this key out";
+            self.context
+                .report_with_help(at, "only a mystery has suspects", help);
+        }
+        self.circle(Some(written), at)
     }
 
     fn replies(&self, table: &FactTable, at: &str) -> BTreeMap<Slug, String> {

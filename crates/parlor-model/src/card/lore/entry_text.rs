@@ -1,0 +1,81 @@
+//! A lorebook's entry as its author edits it.
+
+use super::entry::texts;
+use crate::card::{CardError, Members};
+use serde_json::json;
+
+/// The place of a new entry in a prompt, which is also SillyTavern's default.
+const ORDER: u32 = 100;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LoreEntryText {
+    pub name: String,
+    pub keys: Vec<String>,
+    /// With its decorators and macros.
+    pub content: String,
+    pub is_enabled: bool,
+    pub is_constant: bool,
+    /// The entry's JSON without its content, so that all that an editor doesn't show stays with the entry. Empty for a
+    /// new entry.
+    pub settings: String,
+}
+
+impl LoreEntryText {
+    pub(in crate::card) fn of(mut entry: Members) -> Self {
+        let content = entry.text("content");
+        entry.put("content", &"");
+        let keys = texts(&entry, "keys");
+        Self {
+            name: entry.text(name_key(&entry)),
+            keys: keys.iter().map(|key| key.trim().to_owned()).collect(),
+            content,
+            is_enabled: entry.flag("enabled").unwrap_or(true),
+            is_constant: entry.flag("constant").unwrap_or(false),
+            settings: entry.to_json(),
+        }
+    }
+
+    /// The entry in the card format.
+    pub(in crate::card) fn written(&self) -> Result<Members, CardError> {
+        let stored = Members::parse_all(&self.settings)?.pop();
+        let mut entry = stored.unwrap_or_else(new_entry);
+        let before = Self::of(entry.clone());
+
+        entry.put("content", &self.content);
+        if self.name != before.name {
+            entry.put(name_key(&entry), &self.name);
+        }
+        if self.keys != before.keys {
+            let keys = self.keys.iter().map(|key| key.trim());
+            entry.put("keys", &Vec::from_iter(keys.filter(|key| !key.is_empty())));
+        }
+        if self.is_enabled != before.is_enabled {
+            entry.put("enabled", &self.is_enabled);
+        }
+        if self.is_constant != before.is_constant {
+            entry.put("constant", &self.is_constant);
+        }
+        Ok(entry)
+    }
+}
+
+/// SillyTavern keeps an entry's name in its comment.
+fn name_key(entry: &Members) -> &'static str {
+    if entry.text("name").trim().is_empty() {
+        "comment"
+    } else {
+        "name"
+    }
+}
+
+/// An entry with the fields that the format requires.
+fn new_entry() -> Members {
+    let mut entry = Members::default();
+    entry.put("keys", &json!([]));
+    entry.put("content", &"");
+    entry.put("enabled", &true);
+    entry.put("insertion_order", &ORDER);
+    entry.put("use_regex", &false);
+    entry.put("extensions", &json!({}));
+    entry
+}

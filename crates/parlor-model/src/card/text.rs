@@ -1,0 +1,161 @@
+//! A card's own text, as its author edits it. Macros are not expanded, and only what differs is written back.
+
+use super::limits::{self, GREETINGS_MAX, LORE_ENTRIES_MAX, TEXT_BYTES_MAX};
+use super::lore::entry_text::LoreEntryText;
+use super::lore::forms;
+use super::{Card, CardError, Members};
+use serde_json::json;
+
+/// The parts of a card that an editor shows, except for the name.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct CardText {
+    pub nickname: String,
+    pub description: String,
+    pub personality: String,
+    pub scenario: String,
+    pub examples: String,
+    pub instructions: String,
+    pub closing_instructions: String,
+    pub creator_notes: String,
+    pub greeting: String,
+    pub alternate_greetings: Vec<String>,
+    pub group_greetings: Vec<String>,
+    pub lore: Vec<LoreEntryText>,
+}
+
+impl CardText {
+    /// Each text, with its key in a card.
+    fn texts(&self) -> [(&'static str, &String); 9] {
+        [
+            ("nickname", &self.nickname),
+            ("description", &self.description),
+            ("personality", &self.personality),
+            ("scenario", &self.scenario),
+            ("mes_example", &self.examples),
+            ("system_prompt", &self.instructions),
+            ("post_history_instructions", &self.closing_instructions),
+            ("creator_notes", &self.creator_notes),
+            ("first_mes", &self.greeting),
+        ]
+    }
+
+    fn lists(&self) -> [(&'static str, &Vec<String>); 2] {
+        [
+            ("alternate_greetings", &self.alternate_greetings),
+            ("group_only_greetings", &self.group_greetings),
+        ]
+    }
+}
+
+impl Card {
+    pub fn text(&self) -> CardText {
+        let data = &self.data;
+        let book = data.object("character_book").unwrap_or_default();
+        let entries = forms::entries(&book, usize::MAX);
+        CardText {
+            nickname: data.text("nickname"),
+            description: data.text("description"),
+            personality: data.text("personality"),
+            scenario: data.text("scenario"),
+            examples: data.text("mes_example"),
+            instructions: data.text("system_prompt"),
+            closing_instructions: data.text("post_history_instructions"),
+            creator_notes: data.text("creator_notes"),
+            greeting: data.text("first_mes"),
+            alternate_greetings: data.texts("alternate_greetings", usize::MAX),
+            group_greetings: data.texts("group_only_greetings", usize::MAX),
+            lore: entries.into_iter().map(LoreEntryText::of).collect(),
+        }
+    }
+
+    /// A copy of the card with this text. A field whose text is the same stays as it is, byte for byte.
+    ///
+    /// # Errors
+    /// [`CardError`] if a changed part exceeds a limit, or the settings of a lore entry can't be read.
+    pub fn with_text(&self, text: &CardText) -> Result<Self, CardError> {
+        let before = self.text();
+        let mut card = self.clone();
+        if *text == before {
+            return Ok(card);
+        }
+
+        for ((key, new), (_, old)) in text.texts().into_iter().zip(before.texts()) {
+            if new != old {
+                limits::check("a text of the card", new.len(), TEXT_BYTES_MAX)?;
+                card.data.put(key, new);
+            }
+        }
+        for ((key, new), (_, old)) in text.lists().into_iter().zip(before.lists()) {
+            if new != old {
+                check_count("greetings", new.len(), GREETINGS_MAX)?;
+                card.data.put(key, new);
+            }
+        }
+
+        if text.lore != before.lore {
+            check_count("lorebook entries", text.lore.len(), LORE_ENTRIES_MAX)?;
+            let entries = text.lore.iter().map(LoreEntryText::written);
+            let entries: Vec<Members> = entries.collect::<Result<_, _>>()?;
+            let mut book = card.data.object("character_book").unwrap_or_default();
+            book.put("entries", &entries);
+            book.put_missing("extensions", &json!({}));
+            card.data.put("character_book", &book);
+        }
+        Self::from_json(card.to_v3_json().as_bytes()).map(|read| read.with_picture(card.picture))
+    }
+}
+
+fn check_count(what: &'static str, count: usize, max: usize) -> Result<(), CardError> {
+    if count > max {
+        return Err(CardError::TooMany { what, max });
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const CARD: &str = r#"{"spec":"chara_card_v3","spec_version":"3.0","data":{"name":"Orla","odd":1.10,"description":"Caf\u00e9\r\n{{user}}","character_book":{"scan_depth":3,"entries":[{"keys":"gull, tern","content":"Birds.","comment":"Birds","extensions":{"sticky":2}},{"keys":["lamp"],"content":"Lit.","id":12345678901234567890123}]}}}"#;
+
+    fn card() -> Card {
+        Card::from_json(CARD.as_bytes()).unwrap()
+    }
+
+    #[test]
+    fn a_change_leaves_every_other_field_as_it_was_written() {
+        let mut text = card().text();
+        assert_eq!(text.description, "Café\r\n{{user}}");
+        assert_eq!(card().with_text(&text).unwrap().to_v3_json(), CARD);
+
+        text.scenario = "A storm.".to_owned();
+        let expected = CARD.replace("]}}}", r#"]},"scenario":"A storm."}}"#);
+        assert_eq!(card().with_text(&text).unwrap().to_v3_json(), expected);
+    }
+
+    #[test]
+    fn a_lore_entry_keeps_its_settings_when_it_is_moved_or_changed() {
+        let mut text = card().text();
+        assert_eq!(text.lore[0].keys, ["gull", "tern"]);
+        text.lore.swap(0, 1);
+        text.lore[1].name = "Seabirds".to_owned();
+        text.lore[1].is_enabled = false;
+
+        let json = card().with_text(&text).unwrap().to_v3_json();
+        let entries = r#"{"scan_depth":3,"entries":[{"keys":["lamp"],"content":"Lit.","id":12345678901234567890123},{"keys":"gull, tern","content":"Birds.","comment":"Seabirds","extensions":{"sticky":2},"enabled":false}]"#;
+        assert!(json.contains(entries), "{json}");
+    }
+
+    #[test]
+    fn more_greetings_than_are_used_are_refused() {
+        let text = CardText {
+            alternate_greetings: vec!["Hello.".to_owned(); GREETINGS_MAX + 1],
+            ..card().text()
+        };
+        let refusal = card().with_text(&text).unwrap_err().to_string();
+        assert_eq!(
+            refusal,
+            "a card can have at most 500 greetings: remove some"
+        );
+    }
+}
