@@ -1,4 +1,5 @@
-//! The worlds that come with the program, which a server can open and close while it runs.
+//! The worlds that a server can open and close while it runs: those that come with the program, and those that were
+//! made on its page.
 
 use async_trait::async_trait;
 use parlor_model::World;
@@ -14,9 +15,17 @@ pub enum BundledState {
     Fixed,
 }
 
+#[derive(Debug, Clone)]
+pub struct OpenableWorld {
+    pub world: Arc<World>,
+    pub state: BundledState,
+    /// True if it was made on the page.
+    pub is_own: bool,
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BundledWorldError {
-    #[error("no world of this name comes with Parlor")]
+    #[error("no world of this name comes with Parlor or was made on this server")]
     Unknown,
     #[error(
         "the server was started with this world: to close it, start the server without its name"
@@ -27,11 +36,11 @@ pub enum BundledWorldError {
     Refused(String),
 }
 
-/// Opens and closes bundled worlds. Both operations are idempotent and persist across restarts.
+/// Opens and closes worlds. Both operations are idempotent and persist across restarts.
 #[async_trait]
 pub trait BundledWorlds: Send + Sync {
-    /// All bundled worlds, ordered by name.
-    async fn list(&self) -> Vec<(Arc<World>, BundledState)>;
+    /// The bundled worlds, and then those made on the page whose files can be read. Each group is ordered by name.
+    async fn list(&self) -> Vec<OpenableWorld>;
 
     /// When this returns, the world is among the process's worlds and its roles run.
     async fn open(&self, name: &str) -> Result<(), BundledWorldError>;

@@ -161,6 +161,12 @@ pub trait Chat: Send + Sync {
     /// [`ChatError::TooFast`].
     async fn count_line(&self, account: Uuid) -> Result<(), ChatError>;
 
+    /// Counts a chat of this size that somebody imports, as a branch is counted.
+    ///
+    /// # Errors
+    /// [`ChatError::TooFast`].
+    async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), ChatError>;
+
     /// Leaves. The session is closed when nobody else is in it.
     async fn leave(&self, slot: TalkSlot);
 

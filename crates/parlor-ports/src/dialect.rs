@@ -4,6 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 pub use parlor_model::Utterance;
 use parlor_model::past_talks::Embedding;
+use parlor_model::prompt::PromptOutline;
 use parlor_model::{Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct};
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -134,6 +135,11 @@ pub trait ChatModel: Send + Sync {
 
     /// The entries of [`parlor_model::prompt::PromptMemories::relevant`] that the model will be shown, best first.
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey>;
+
+    /// The parts of the request that this prompt becomes; `None` if the model can't tell.
+    async fn outline(&self, _prompt: &Prompt) -> Option<PromptOutline> {
+        None
+    }
 
     /// The model that embeds lines for recall, if the operator names one.
     fn embedder(&self) -> Option<Arc<dyn Embedder>>;

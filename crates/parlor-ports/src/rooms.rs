@@ -6,6 +6,7 @@ use crate::memories::Acquaintance;
 use crate::notebook::{NotebookEntry, NotebookQuery};
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
+use crate::talk::prompt_view::{PromptRequest, PromptView};
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_model::past_talks::TakenBack;
@@ -58,6 +59,11 @@ pub enum RoomCommand {
     RevokeInvitation,
     /// Changes the title or the options; only for the owner.
     Change(TalkChange),
+    /// The member appears as the persona with this id, or as themselves, and under this name.
+    Appear {
+        persona: Option<Uuid>,
+        name: Option<String>,
+    },
 }
 
 /// A line that a person sends.
@@ -137,6 +143,13 @@ pub trait RoomApi: Send + Sync {
         of: &Acquaintance,
         query: NotebookQuery,
     ) -> Result<Vec<NotebookEntry>, RoomError>;
+
+    /// The prompt behind an answer that this person got, in a chat or in a room. Nothing is written.
+    async fn prompt_view(
+        &self,
+        viewer: &Visitor,
+        request: PromptRequest,
+    ) -> Result<PromptView, RoomError>;
 
     /// Keeps the answers that drew on what is taken back out of this character's prompts, in all of this person's chats
     /// and rooms. Repeating one of `names` doesn't count.

@@ -7,7 +7,9 @@ use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::branch::TalkLineage;
 use parlor_model::session::title_of;
-use parlor_model::{AnswerTask, ConversationId, LineCare, LineEdit, SessionEvent, SessionLine};
+use parlor_model::{
+    AnswerTask, ConversationId, LineCare, LineEdit, Session, SessionEvent, SessionLine,
+};
 
 /// The state of a session, for a worker that is writing an answer in it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -126,4 +128,8 @@ pub trait SessionEdits: Send + Sync {
     /// Text that is taken back at the same moment is not in it afterwards. Does nothing if the source is gone or the
     /// id is taken.
     async fn branch_session(&self, branch: &SessionBranch) -> PortResult<()>;
+
+    /// Stores a new, closed session with all its lines, in one transaction. None of them awaits an answer or goes to a
+    /// webhook. Returns false and does nothing if its owner is gone or the id is taken.
+    async fn import_session(&self, session: Session, lines: Vec<SessionLine>) -> PortResult<bool>;
 }

@@ -35,6 +35,7 @@ use crate::notebook::Notebooks;
 use crate::pacing::PaceStore;
 use crate::page::{Cursor, Page};
 use crate::past_lines::PastLines;
+use crate::personas::PersonaStore;
 use crate::playthroughs::Playthroughs;
 use crate::presence::Presence;
 use crate::recall::Recall;
@@ -373,6 +374,7 @@ pub trait Store:
     + Notebooks
     + CheckIns
     + FactStore
+    + PersonaStore
     + Playthroughs
     + Invitations
     + Guests

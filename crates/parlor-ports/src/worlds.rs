@@ -1,5 +1,5 @@
-//! The worlds of a process. A world's file never changes while a server runs, but its cast does: characters join it
-//! from the catalogue, and leave. Bundled worlds can also be opened and closed.
+//! The worlds of a process, for those who only read them. A world is replaced when its file or its cast changes, and
+//! worlds can be opened and closed.
 
 use parlor_model::{Slug, World};
 use std::sync::Arc;

@@ -2,4 +2,5 @@
 
 pub mod command;
 pub mod connection;
+pub mod prompt_view;
 pub mod turn;
