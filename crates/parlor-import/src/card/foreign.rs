@@ -3,6 +3,7 @@
 //! Each format is mapped to card fields. Anything without a matching field is kept in `extensions`, under the
 //! program's name.
 
+use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
 use parlor_model::card::{Card, CardError, Members, TEXTS_V1};
 use serde_json::json;
 
@@ -137,15 +138,7 @@ const FORMATS: [ForeignFormat; 7] = [
 ];
 
 /// Files that are not characters: the keys that identify each kind, and its description.
-const OTHER_FILE_KINDS: [(&[&str], &str); 14] = [
-    (
-        &["chat_metadata"],
-        "a chat of SillyTavern ('parlor dialect import' reads chats)",
-    ),
-    (
-        &["user_name", "character_name"],
-        "a chat of SillyTavern ('parlor dialect import' reads chats)",
-    ),
+const OTHER_FILE_KINDS: [(&[&str], &str); 12] = [
     (&["power_user"], "the settings of SillyTavern"),
     (
         &["prompts", "prompt_order"],
@@ -206,11 +199,24 @@ pub(super) fn read(file: &Members) -> Result<Option<Card>, CardError> {
     )))
 }
 
+/// The error for a file that begins with this object, if that is a chat.
+pub(super) fn chat(first: &Members) -> Option<CardError> {
+    let program = match first {
+        _ if first.has("first_mes") || first.has("data") => return None,
+        _ if is_of_silly_tavern(first) => "SillyTavern",
+        _ if is_of_parlor(first) => "Parlor",
+        _ => return None,
+    };
+    Some(CardError::NoCharacter(format!(
+        "a chat of {program}: open a talk with its character on the page, and choose 'Import a chat' in the talk's menu"
+    )))
+}
+
 /// The error for a lorebook given in place of a character, with advice on how to use it.
 pub(super) fn lorebook() -> CardError {
     CardError::NoCharacter(
-        "a lorebook: add it to a character with '--lorebook' of 'parlor card import' or 'lorebooks' \
-         in a world file"
+        "a lorebook: attach it in a character's editor, or add it with '--lorebook' of \
+         'parlor card import' or 'lorebooks' in a world file"
             .to_owned(),
     )
 }

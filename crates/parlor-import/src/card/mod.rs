@@ -81,7 +81,7 @@ fn objects(json: &[u8]) -> Result<Vec<Members>, CardError> {
     match objects.first() {
         None => Err(CardError::Unknown),
         Some(first) if lorebook::is_entry(first) => Err(foreign::lorebook()),
-        Some(_) => Ok(objects),
+        Some(first) => foreign::chat(first).map_or(Ok(objects), Err),
     }
 }
 

@@ -42,7 +42,7 @@ mod plain;
 mod pseudonyms;
 mod redact;
 mod signal;
-mod silly_tavern;
+pub(crate) mod silly_tavern;
 mod slack;
 mod sms;
 mod telegram;

@@ -6,7 +6,7 @@ use super::{ExportMessage, clean_name};
 use chrono::NaiveDateTime;
 
 /// What newer versions write in the header, in place of both names.
-const UNUSED: &str = "unused";
+pub(crate) const UNUSED: &str = "unused";
 
 pub(super) struct SillyTavern {
     user: String,
@@ -81,7 +81,7 @@ impl JsonFormat for SillyTavern {
 }
 
 /// SillyTavern has used four date formats.
-fn sent(text: &str) -> Option<NaiveDateTime> {
+pub(crate) fn sent(text: &str) -> Option<NaiveDateTime> {
     let by = |form: &str| NaiveDateTime::parse_from_str(text, form).ok();
     moment(text)
         .or_else(|| from_milliseconds(text))

@@ -5,3 +5,4 @@
 mod cards;
 mod exports;
 mod import;
+mod transcripts;

@@ -10,6 +10,7 @@ fn filling(event: u128) -> MacroValues {
     MacroValues {
         me: "Marla".into(),
         other: "{{roll:6}} & {{char}}".into(),
+        persona: String::new(),
         dice,
         lasting: dice.about(Uuid::from_u128(99)),
         at: chrono::DateTime::from_timestamp(1_800_000_000, 0),

@@ -1,0 +1,12 @@
+//! Recognises the file of one chat by its first JSON object. The reader of cards does so too, to say what it was given.
+
+use parlor_model::card::Members;
+
+pub(crate) fn is_of_silly_tavern(first: &Members) -> bool {
+    let names_both = first.has("user_name") && first.has("character_name");
+    names_both || first.has("chat_metadata") || first.has("mes")
+}
+
+pub(crate) fn is_of_parlor(first: &Members) -> bool {
+    first.has_items("lines") && first.has("character")
+}

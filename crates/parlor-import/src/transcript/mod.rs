@@ -1,0 +1,227 @@
+//! Reads and writes one chat as a file, in Parlor's format or in SillyTavern's.
+//!
+//! Unlike the readers of [`crate::chat`], these cut nothing: a file is read whole or refused, and a note names
+//! whatever has no place in a chat.
+
+mod own;
+mod silly_tavern;
+
+use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
+use parlor_model::card::{CardError, Members};
+use parlor_model::encoding::{UnreadableText, decode};
+use parlor_model::session::VERSIONS_MAX;
+use parlor_model::talk_options::NOTE_CHARS_MAX;
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+
+pub const FILE_BYTES_MAX: usize = 32 << 20;
+const LINES_MAX: usize = 20_000;
+/// The limit for all texts together, with their versions.
+const TEXTS_BYTES_MAX: usize = 16 << 20;
+/// The limit for one text, which is also that of a model's answer.
+const TEXT_CHARS_MAX: usize = 256 << 10;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TranscriptFile {
+    Parlor,
+    SillyTavern,
+}
+
+impl TranscriptFile {
+    pub fn write(self, chat: &ChatTranscript) -> String {
+        match self {
+            Self::Parlor => own::write(chat),
+            Self::SillyTavern => silly_tavern::write(chat),
+        }
+    }
+
+    /// The ending of a file's name.
+    pub fn ending(self) -> &'static str {
+        match self {
+            Self::Parlor => "json",
+            Self::SillyTavern => "jsonl",
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum TranscriptError {
+    #[error(
+        "this is not a chat: choose one that was exported from Parlor (.json) or SillyTavern (.jsonl)"
+    )]
+    Unknown,
+    #[error("this is a character card, not a chat: make a character from it first")]
+    Card,
+    #[error("this is the export of a whole account: export the one chat instead")]
+    Account,
+    #[error("this chat was exported by a newer version of Parlor: update this server")]
+    Newer,
+    #[error(transparent)]
+    Encoding(#[from] UnreadableText),
+    #[error("the file is damaged or incomplete ({0}): export the chat again")]
+    Json(String),
+    #[error("message {number} {problem}: correct or remove it in the file")]
+    Line {
+        number: usize,
+        problem: &'static str,
+    },
+    #[error(
+        "this is a group chat, in which {0} and {1} speak: only a chat with one character can be imported"
+    )]
+    Group(String, String),
+    #[error("the chat has no messages")]
+    Empty,
+    #[error(
+        "a chat can be imported with at most {LINES_MAX} messages and {} MiB of text: split it into several files",
+        TEXTS_BYTES_MAX >> 20
+    )]
+    TooLarge,
+}
+
+/// A chat that was read from a file.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ReadTranscript {
+    pub chat: ChatTranscript,
+    /// What was left out or assumed, one sentence each.
+    pub notes: Vec<String>,
+}
+
+/// Reads a chat in either format and in any encoding.
+pub fn read_transcript(bytes: &[u8]) -> Result<ReadTranscript, TranscriptError> {
+    let refusal = || match crate::card::read_card(bytes) {
+        Ok(_) => TranscriptError::Card,
+        Err(_) => TranscriptError::Unknown,
+    };
+    let decoded = match decode(bytes) {
+        Err(UnreadableText::NoText) => return Err(refusal()),
+        decoded => decoded?,
+    };
+    if !decoded.text.trim_start().starts_with(['{', '[']) {
+        return Err(refusal());
+    }
+    let objects = Members::parse_all(&decoded.text).map_err(|error| match error {
+        CardError::Json(why) => TranscriptError::Json(why),
+        _ => TranscriptError::Unknown,
+    })?;
+
+    let first = objects.first().ok_or(TranscriptError::Empty)?;
+    let mut read = match objects.len() {
+        _ if is_of_silly_tavern(first) => silly_tavern::read(&objects)?,
+        1 if is_of_parlor(first) => own::read(first)?,
+        _ if first.has("account") && first.has("sessions") => return Err(TranscriptError::Account),
+        _ => return Err(refusal()),
+    };
+    read.fit()?;
+    Ok(read)
+}
+
+impl ReadTranscript {
+    /// Leaves out what a chat has no place for, and checks the limits.
+    fn fit(&mut self) -> Result<(), TranscriptError> {
+        let lines = &mut self.chat.lines;
+        let empty = lines
+            .extract_if(.., |line| line.text.trim().is_empty())
+            .count();
+        if lines.is_empty() {
+            return Err(TranscriptError::Empty);
+        }
+        let shortened = lines.iter_mut().map(fit_versions).filter(|is| *is).count();
+        let bytes: usize = lines.iter().map(TranscriptLine::bytes).sum();
+        if lines.len() > LINES_MAX || bytes > TEXTS_BYTES_MAX {
+            return Err(TranscriptError::TooLarge);
+        }
+
+        self.count("Messages without text, which are left out", empty);
+        self.count(
+            &format!("Messages that keep only {VERSIONS_MAX} of their versions"),
+            shortened,
+        );
+        self.note_dates();
+        if self.chat.note.trim().chars().count() > NOTE_CHARS_MAX {
+            self.chat.note.clear();
+            self.notes.push(format!(
+                "The author's note is left out, because it has more than {NOTE_CHARS_MAX} characters."
+            ));
+        }
+        Ok(())
+    }
+
+    /// Drops dates that can't be true, and says which lines will get another date than their own.
+    fn note_dates(&mut self) {
+        let mut undated = 0;
+        let mut early = 0;
+        let mut latest = None;
+        for line in &mut self.chat.lines {
+            line.at.take_if(|at| at.timestamp() <= 0);
+            undated += usize::from(line.at.is_none());
+            early += usize::from(line.at.is_some() && line.at < latest);
+            latest = latest.max(line.at);
+        }
+        self.count(
+            "Messages without a readable date, which get that of a neighbour or today's",
+            undated,
+        );
+        self.count(
+            "Messages that are dated before an earlier one, and get its date",
+            early,
+        );
+    }
+
+    fn count(&mut self, what: &str, count: usize) {
+        if count > 0 {
+            self.notes.push(format!("{what}: {count}."));
+        }
+    }
+}
+
+/// Makes the line's text its chosen version, and keeps that and the latest others. Returns true if any had to go.
+fn fit_versions(line: &mut TranscriptLine) -> bool {
+    // An edit changes the text, but not always the version that it was made from.
+    if let Some(chosen) = line.versions.get_mut(line.chosen) {
+        chosen.clone_from(&line.text);
+    } else if !line.versions.contains(&line.text) {
+        line.versions.push(line.text.clone());
+    }
+    line.versions.retain(|text| !text.trim().is_empty());
+
+    let too_many = line.versions.len().saturating_sub(VERSIONS_MAX);
+    line.versions.drain(..too_many);
+    let chosen = line.versions.iter().position(|text| *text == line.text);
+    line.chosen = chosen.unwrap_or_default();
+    if line.versions.len() < 2 {
+        line.versions.clear();
+    } else if chosen.is_none() {
+        line.versions[0].clone_from(&line.text);
+    }
+    too_many > 0
+}
+
+/// Reads the words of the message with this number. `keys` name its text, its versions and the chosen one's index.
+fn line_of(
+    message: &Members,
+    number: usize,
+    by: TranscriptSpeaker,
+    [text, versions, chosen]: [&str; 3],
+) -> Result<TranscriptLine, TranscriptError> {
+    let wrong = |problem| TranscriptError::Line { number, problem };
+    let versions: Vec<Option<String>> = message.get(versions).unwrap_or_default();
+    let line = TranscriptLine {
+        by,
+        text: message.get(text).ok_or(wrong("has no readable text"))?,
+        versions: versions
+            .into_iter()
+            .map(Option::unwrap_or_default)
+            .collect(),
+        chosen: message.get(chosen).unwrap_or(usize::MAX),
+        at: None,
+    };
+
+    for text in line.versions.iter().chain([&line.text]) {
+        if text.contains('\0') {
+            return Err(wrong("contains a NUL character"));
+        }
+        if text.chars().count() > TEXT_CHARS_MAX {
+            return Err(wrong("has more than 262,144 characters"));
+        }
+    }
+    Ok(line)
+}

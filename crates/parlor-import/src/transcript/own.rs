@@ -1,0 +1,79 @@
+//! Parlor's file of one chat: a JSON object whose fields are named as in the export of an account.
+
+use super::{ReadTranscript, TranscriptError, line_of};
+use parlor_model::card::Members;
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use serde_json::{Value, json};
+
+const VERSION: u32 = 1;
+
+pub(super) fn write(chat: &ChatTranscript) -> String {
+    let file = json!({
+        "format": "parlor-chat",
+        "version": VERSION,
+        "title": chat.title,
+        "character": chat.character,
+        "person": chat.person,
+        "note": chat.note,
+        "blank": chat.is_blank,
+        "lines": Vec::from_iter(chat.lines.iter().map(message)),
+    });
+    format!("{file:#}\n")
+}
+
+fn message(line: &TranscriptLine) -> Value {
+    let role = if line.by == TranscriptSpeaker::Person {
+        "user"
+    } else {
+        "ai"
+    };
+    let mut message = json!({ "role": role, "content": line.text, "timestamp": line.at });
+    if line.by == TranscriptSpeaker::Narrator {
+        message["narration"] = json!(true);
+    }
+    if !line.versions.is_empty() {
+        message["versions"] = json!(line.versions);
+        message["chosen"] = json!(line.chosen);
+    }
+    message
+}
+
+pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
+    if file
+        .get::<u32>("version")
+        .is_some_and(|version| version > VERSION)
+    {
+        return Err(TranscriptError::Newer);
+    }
+    let messages: Vec<Members> = file.get("lines").ok_or(TranscriptError::Unknown)?;
+
+    let mut lines = Vec::new();
+    for (number, message) in (1..).zip(&messages) {
+        let by = match message.text("role").as_str() {
+            _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
+            "user" => TranscriptSpeaker::Person,
+            "ai" => TranscriptSpeaker::Character,
+            _ => {
+                let problem = "has a 'role' that is neither \"user\" nor \"ai\"";
+                return Err(TranscriptError::Line { number, problem });
+            }
+        };
+        lines.push(TranscriptLine {
+            at: message.get("timestamp"),
+            ..line_of(message, number, by, ["content", "versions", "chosen"])?
+        });
+    }
+
+    let chat = ChatTranscript {
+        title: file.get("title"),
+        character: file.text("character"),
+        person: file.text("person"),
+        note: file.text("note"),
+        is_blank: file.get("blank").unwrap_or_default(),
+        lines,
+    };
+    Ok(ReadTranscript {
+        chat,
+        notes: Vec::new(),
+    })
+}
