@@ -206,7 +206,8 @@ async fn applied(connection: &mut PgConnection) -> Result<HashMap<i64, Vec<u8>>,
 
 fn newer(what: &str, version: i64) -> PortError {
     let cause = format!(
-        "the schema is newer than this program (it has migration {version}); update the program"
+        "the schema is newer than this program (it has migration {version}), so {}; update the program",
+        parlor_ports::data_format::too_new()
     );
     PortError::terminal(what, cause)
 }

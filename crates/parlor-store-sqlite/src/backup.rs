@@ -1,7 +1,7 @@
 //! Works on whole database files: copies them while they are in use, checks them, and prepares them for a restore.
 
 use crate::migrate;
-use parlor_model::private;
+use parlor_os::private;
 use parlor_ports::{PortError, PortResult};
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::path::{Path, PathBuf};
@@ -87,8 +87,7 @@ fn save_before_upgrade(connection: &Connection, version: usize) {
 
 fn save(connection: &Connection, file: &Path, to: &Path) -> Result<(), Box<dyn std::error::Error>> {
     // The upgrade itself may need as much room again.
-    let disk = rustix::fs::statvfs(file)?;
-    if disk.f_bavail.saturating_mul(disk.f_frsize) / 2 < file.metadata()?.len() {
+    if parlor_os::files::free_bytes(file)? / 2 < file.metadata()?.len() {
         return Err("less than twice the store's size is free on its disk".into());
     }
 

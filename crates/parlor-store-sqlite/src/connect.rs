@@ -3,7 +3,7 @@
 use crate::fault::{Fault, Result};
 use crate::options::{Location, SqliteOptions};
 use parking_lot::Mutex;
-use parlor_model::private;
+use parlor_os::private;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, OpenFlags};
 use std::ffi::OsString;

@@ -1,6 +1,7 @@
 //! Bringing the tables up to date.
 
 use crate::fault::{Fault, Result};
+use parlor_ports::data_format;
 use rusqlite::Connection;
 use rusqlite_migration::{M, Migrations};
 
@@ -52,6 +53,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0051_retention_state"),
     migration!("0052_budget_parts"),
     migration!("0053_playthroughs"),
+    migration!("0054_personas"),
 ];
 
 /// In a new database nobody has deleted anything yet.
@@ -69,9 +71,10 @@ pub(crate) fn pending(conn: &Connection) -> Result<Vec<String>> {
     {
         Some(pending) => Ok(pending.iter().map(|(name, _)| (*name).to_owned()).collect()),
         None => Err(Fault::Refused(format!(
-            "the database has schema version {applied}, this program knows versions up to {}: \
+            "the database has schema version {applied}, this program knows versions up to {}, so {}: \
              use a newer parlor, or another data directory",
-            ALL.len()
+            ALL.len(),
+            data_format::too_new()
         ))),
     }
 }
@@ -125,6 +128,8 @@ mod tests {
             let error = result.unwrap_err().at("migrate");
             assert!(!error.is_retryable());
             assert!(error.to_string().contains("use a newer parlor"), "{error}");
+            let format = format!("newer than format {}", data_format::DATA_FORMAT);
+            assert!(error.to_string().contains(&format), "{error}");
         }
     }
 }

@@ -61,7 +61,9 @@ impl FromStr for SqliteOptions {
             .strip_prefix("sqlite:")
             .ok_or_else(|| format!("'{url}' is not a sqlite address: write sqlite:PATH"))?;
         let (place, query) = rest.split_once('?').unwrap_or((rest, ""));
-        let path = place.strip_prefix("//").unwrap_or(place);
+        let path = place
+            .strip_prefix("//")
+            .map_or(place, parlor_os::files::path_in_url);
         let mut options = match path {
             "" => return Err(format!("'{url}' names no file: write sqlite:PATH")),
             ":memory:" => Self::memory(),

@@ -1,8 +1,8 @@
 //! Editing lines, branching off at them, and stopping answers.
 
-use super::deliveries;
 use super::fragments::{IN_SESSION, LINE_COLUMNS};
 use super::summaries::VOID_OF_CHAT_LINE;
+use super::{deliveries, whole_session};
 use crate::database::Database;
 use crate::decode_fields;
 use crate::parameter::AsJson;
@@ -10,9 +10,9 @@ use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
 use async_trait::async_trait;
-use parlor_model::ConversationId;
 use parlor_model::branch::{BRANCH_BYTES_PER_LINE, TalkLineage};
 use parlor_model::session::title_of;
+use parlor_model::{ConversationId, Session, SessionLine};
 use parlor_ports::PortResult;
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionEdits, SessionState};
 
@@ -133,6 +133,13 @@ impl SessionEdits for dyn Database {
                 tx.run(query!(COPY_LINES, source, last.order, id)).await;
             }
             Ok(())
+        })
+        .await
+    }
+
+    async fn import_session(&self, session: Session, lines: Vec<SessionLine>) -> PortResult<bool> {
+        self.transaction("import a session", move |tx| async move {
+            Ok(whole_session::add(&tx, &session, &lines, session.updated_at).await)
         })
         .await
     }

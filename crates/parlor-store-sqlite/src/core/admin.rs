@@ -83,8 +83,9 @@ impl StoreAdmin for SqliteStore {
              FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
         self.read("measure the store", |conn| {
             let (bytes, reusable): (u64, u64) = conn.one_row(PAGES, [], decode)?;
-            let disk = conn.path().and_then(|path| rustix::fs::statvfs(path).ok());
-            let free = disk.map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
+            let free = conn
+                .path()
+                .and_then(|path| parlor_os::files::free_bytes(path.as_ref()).ok());
             Ok(StoreSize {
                 bytes,
                 free_bytes: free.map(|free| free.saturating_add(reusable)),

@@ -7,6 +7,7 @@ use crate::migrate;
 use crate::statements::Statements;
 use crate::transfer::{copy_text, functions};
 use parlor_ports::PortResult;
+use parlor_ports::data_format;
 use rusqlite::{Connection, params_from_iter};
 use std::io::BufRead;
 use std::path::Path;
@@ -99,13 +100,17 @@ fn copy_head(line: &str) -> Option<(String, Vec<String>)> {
 fn check_version(conn: &Connection, known: i64) -> Result<()> {
     let why = match conn.query_row(VERSION, [], |row| row.get::<_, i64>(0)) {
         Ok(version) if version == known => return Ok(()),
-        Ok(version) if version > known => "it was made by a newer parlor: use that one",
-        Ok(_) => {
-            "it was made by an older parlor: restore it into PostgreSQL, which brings it up to date, and back up again"
-        }
-        Err(_) => "it holds no tables of Parlor's",
+        Ok(version) if version > known => format!(
+            "it was made by a newer parlor ({}): use that one",
+            data_format::too_new()
+        ),
+        Ok(_) => format!(
+            "it was made by an older parlor ({}): restore it into PostgreSQL, which brings it up to date, and back up again",
+            data_format::too_old()
+        ),
+        Err(_) => "it holds no tables of Parlor's".to_owned(),
     };
-    Err(Fault::Refused(why.to_owned()))
+    Err(Fault::Refused(why))
 }
 
 fn fill(conn: &Connection, table: &str) -> Result<()> {

@@ -3,9 +3,8 @@
 use super::saving::MARKS;
 use super::{LockedTalks, read_content, write_state};
 use crate::chat::room_commit::{RoomRevision, write_lines};
-use crate::chat::{deliveries, notebook, rooms, session_deletion, sessions};
+use crate::chat::{deliveries, notebook, rooms, session_deletion, whole_session};
 use crate::error::SqlResult;
-use crate::parameter::{AsJson, each};
 use crate::query::query;
 use crate::statement::statements;
 use crate::transaction::SqlTransaction;
@@ -22,12 +21,6 @@ use parlor_ports::playthroughs::{
 use std::collections::HashSet;
 
 statements! {
-    ADD_CHAT_LINES = "INSERT INTO session_lines
-            ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, revision, changes, care)
-        SELECT {$1|(SELECT seq FROM sessions WHERE id = $1)}, l.*
-        FROM unnest($2, $3, $4, $5, $6, $7, $8, $9, $10) AS l (number, at, text, id, role, fallback, revision, changes, care)";
-    /// Nobody is writing an answer in a restored chat, so it counts as stopped.
-    SETTLE_CHAT = "UPDATE sessions SET stopped_after = lines, used_at = $2 WHERE id = $1";
     SETTLE_ROOM = "UPDATE rooms SET used_at = $2 WHERE id = $1";
 
     /// The rows stay and get a new revision, so that a summary which is being written right now is not stored.
@@ -194,26 +187,7 @@ async fn restore_chat(
         branched_from: chat.branched_from,
         options: chat.options,
     };
-    tx.run(sessions::begin(&session, now)).await;
-    tx.run(query!(SETTLE_CHAT, chat.id, now)).await;
-
-    let changes = lines.iter().map(|line| &line.changes);
-    let add_lines = query!(
-        ADD_CHAT_LINES,
-        chat.id,
-        each(lines.iter().map(|line| line.order)),
-        each(lines.iter().map(|line| line.at)),
-        each(lines.iter().map(|line| &line.text)),
-        each(lines.iter().map(|line| line.id)),
-        each(lines.iter().map(|line| line.role)),
-        each(lines.iter().map(|line| line.fallback)),
-        each(changes.clone().map(|changes| changes.revision)),
-        each(changes.map(|changes| (!changes.is_empty()).then_some(AsJson(changes)))),
-        each(lines.iter().map(|line| line.care.as_ref().map(AsJson)))
-    );
-    tx.run(add_lines.slow()).await;
-    // A trigger has queued the lines for webhooks, which would repeat their actions.
-    deliveries::drop_pending(tx, &[chat.id]).await;
+    whole_session::add(tx, &session, lines, now).await;
 }
 
 async fn restore_room(tx: &SqlTransaction, of: &WorldPlayer, saved: SavedRoom, now: DateTime<Utc>) {

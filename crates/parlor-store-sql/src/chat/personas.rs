@@ -1,0 +1,110 @@
+//! People's personas.
+
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::AsJson;
+use crate::query::{Query, query};
+use crate::statement::statements;
+use async_trait::async_trait;
+use parlor_model::persona::{PERSONAS_MAX, Persona};
+use parlor_model::talk_options::{PersonaChoice, TalkChange};
+use parlor_ports::PortResult;
+use parlor_ports::personas::PersonaStore;
+use uuid::Uuid;
+
+const COLUMNS: &str = "id, owner, name, description, picture IS NOT NULL";
+
+decode_fields! {
+    Persona: id, owner, name, description, has_picture;
+}
+
+statements! {
+    /// Makes those who add a persona to one account count one after the other.
+    LOCK_OWNER = "SELECT 1 FROM accounts WHERE id = $1 FOR NO KEY UPDATE";
+    ADD = "INSERT INTO personas (owner, id, name, description) SELECT id, $2, $3, $4 FROM accounts
+        WHERE id = $1 AND (SELECT count(*) FROM personas WHERE owner = $1) < $5";
+    CHANGE = "UPDATE personas SET name = $3, description = $4 WHERE owner = $1 AND id = $2";
+    SET_PICTURE = "UPDATE personas SET picture = $3 WHERE owner = $1 AND id = $2";
+    DELETE = "DELETE FROM personas WHERE owner = $1 AND id = $2";
+    /// Patches the options of the chats with the persona $2. Locks in id order, like every statement that locks several
+    /// sessions.
+    CHANGE_IN_CHATS = "UPDATE sessions SET options = {options || $3|json_patch(options, $3)} WHERE id IN (
+        SELECT id FROM sessions WHERE owner = $1 AND options -> 'persona' ->> 'id' = $2 {ORDER BY id|} FOR UPDATE)";
+
+    FIND = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 AND id = $2";
+    LIST = "SELECT", COLUMNS, "FROM personas WHERE owner = $1 ORDER BY lower(name), id";
+    PICTURE = "SELECT picture FROM personas WHERE owner = $1 AND id = $2 AND picture IS NOT NULL";
+}
+
+#[async_trait]
+impl PersonaStore for dyn Database {
+    async fn add_persona(&self, persona: &Persona) -> PortResult<bool> {
+        let Persona {
+            id,
+            owner,
+            name,
+            description,
+            ..
+        } = persona;
+        let lock = query!(LOCK_OWNER, owner);
+        let add = query!(ADD, owner, id, name, description, PERSONAS_MAX);
+        self.transaction("add a persona", move |tx| async move {
+            tx.run(lock).await;
+            Ok(tx.run(add).await > 0)
+        })
+        .await
+    }
+
+    async fn change_persona(&self, persona: &Persona) -> PortResult<bool> {
+        let Persona {
+            id,
+            owner,
+            name,
+            description,
+            ..
+        } = persona;
+        let rename = change_in_chats(*owner, *id, PersonaChoice::As(persona.chosen()));
+        let change = query!(CHANGE, owner, id, name, description).erasing();
+        self.atomically("change a persona", vec![rename, change])
+            .await
+    }
+
+    async fn set_persona_picture(
+        &self,
+        owner: Uuid,
+        id: Uuid,
+        picture: Option<Vec<u8>>,
+    ) -> PortResult<bool> {
+        let set = query!(SET_PICTURE, owner, id, picture).erasing();
+        self.changed("store the picture of a persona", set).await
+    }
+
+    async fn delete_persona(&self, owner: Uuid, id: Uuid) -> PortResult<bool> {
+        let take_out = change_in_chats(owner, id, PersonaChoice::Themselves);
+        let delete = query!(DELETE, owner, id).erasing();
+        self.atomically("delete a persona", vec![take_out, delete])
+            .await
+    }
+
+    async fn persona(&self, owner: Uuid, id: Uuid) -> PortResult<Option<Persona>> {
+        self.row("read a persona", query!(FIND, owner, id)).await
+    }
+
+    async fn personas(&self, owner: Uuid) -> PortResult<Vec<Persona>> {
+        self.rows("list somebody's personas", query!(LIST, owner))
+            .await
+    }
+
+    async fn persona_picture(&self, owner: Uuid, id: Uuid) -> PortResult<Option<Vec<u8>>> {
+        let find = query!(PICTURE, owner, id);
+        self.row("read the picture of a persona", find).await
+    }
+}
+
+fn change_in_chats(owner: Uuid, id: Uuid, choice: PersonaChoice) -> Query {
+    let change = TalkChange {
+        persona: Some(choice),
+        ..TalkChange::default()
+    };
+    query!(CHANGE_IN_CHATS, owner, id.to_string(), AsJson(&change))
+}

@@ -1,0 +1,50 @@
+//! Stores a session together with lines that were said earlier: those of a save, or of a file.
+
+use super::{deliveries, sessions};
+use crate::parameter::{AsJson, each};
+use crate::query::query;
+use crate::statement::statements;
+use crate::transaction::SqlTransaction;
+use chrono::{DateTime, Utc};
+use parlor_model::{Session, SessionLine};
+
+statements! {
+    ADD_LINES = "INSERT INTO session_lines
+            ({session_id, line_order, created_at, content|session, ord, at, text}, id, role, fallback, revision, changes, care)
+        SELECT {$1|(SELECT seq FROM sessions WHERE id = $1)}, l.*
+        FROM unnest($2, $3, $4, $5, $6, $7, $8, $9, $10) AS l (number, at, text, id, role, fallback, revision, changes, care)";
+    /// Nobody is writing an answer in it, so it counts as stopped.
+    SETTLE = "UPDATE sessions SET stopped_after = lines, used_at = $2 WHERE id = $1";
+}
+
+/// Returns false and writes nothing if the session exists or its owner is gone.
+pub(super) async fn add(
+    tx: &SqlTransaction,
+    session: &Session,
+    lines: &[SessionLine],
+    now: DateTime<Utc>,
+) -> bool {
+    if tx.run(sessions::begin(session, now)).await == 0 {
+        return false;
+    }
+    tx.run(query!(SETTLE, session.id, now)).await;
+
+    let changes = lines.iter().map(|line| &line.changes);
+    let add_lines = query!(
+        ADD_LINES,
+        session.id,
+        each(lines.iter().map(|line| line.order)),
+        each(lines.iter().map(|line| line.at)),
+        each(lines.iter().map(|line| &line.text)),
+        each(lines.iter().map(|line| line.id)),
+        each(lines.iter().map(|line| line.role)),
+        each(lines.iter().map(|line| line.fallback)),
+        each(changes.clone().map(|changes| changes.revision)),
+        each(changes.map(|changes| (!changes.is_empty()).then_some(AsJson(changes)))),
+        each(lines.iter().map(|line| line.care.as_ref().map(AsJson)))
+    );
+    tx.run(add_lines.slow()).await;
+    // A trigger has queued the lines for webhooks, which would repeat their actions.
+    deliveries::drop_pending(tx, &[session.id]).await;
+    true
+}
