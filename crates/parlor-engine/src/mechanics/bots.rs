@@ -220,7 +220,7 @@ impl Bots {
 
     /// The probability that an event with a rate of `per_minute` occurs within `span`.
     pub fn chance_within(per_minute: f64, span: Duration) -> f64 {
-        1.0 - (-per_minute * span.as_secs_f64() / 60.0).exp()
+        1.0 - libm::exp(-per_minute * span.as_secs_f64() / 60.0)
     }
 }
 

@@ -91,6 +91,20 @@ impl PlayerCase {
         case
     }
 
+    /// Records that a simulated player has heard a fact.
+    pub(super) fn hear(&mut self, fact: FactId, by: Option<&Slug>) {
+        if !self.knows(fact) {
+            self.learned.push(fact);
+        }
+        self.hearings.entry(fact).or_default().push(FactHearing {
+            talk: None,
+            at: DateTime::UNIX_EPOCH,
+            by: by.cloned(),
+            before: Vec::new(),
+            gossip_to: None,
+        });
+    }
+
     /// Oldest first.
     pub fn learned(&self) -> &[FactId] {
         &self.learned

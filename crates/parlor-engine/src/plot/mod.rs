@@ -11,16 +11,20 @@
 mod acting;
 mod asking;
 mod case;
+mod leaks;
 mod mind;
 mod mystery;
 mod names;
 mod outcome;
+mod proof;
 mod request;
 mod turn;
 
 pub use self::asking::retold_in;
 pub use self::case::{FactHearing, PlayerCase};
+pub use self::leaks::leaked_secrets;
 pub use self::mind::{FactMind, PlotListener};
 pub use self::mystery::{LineAccusation, OpenTopics};
 pub use self::outcome::{PlotOutlook, TellingScene};
+pub use self::proof::{CaseFlaw, CaseProof, CaseSolution, SleuthMove, SolutionStep};
 pub use self::turn::PlotTurn;

@@ -151,11 +151,11 @@ impl Feed {
     pub fn score(&self, post: &CandidatePost) -> f64 {
         let weights = &self.weights;
         let age_minutes = post.age_seconds.max(0.0) / 60.0;
-        let recency = (-age_minutes / weights.half_life_minutes.max(1.0)).exp2();
+        let recency = libm::exp2(-age_minutes / weights.half_life_minutes.max(1.0));
         let taken_up = f64::from(post.likes) + f64::from(post.replies) + f64::from(post.reposts);
         weights.recency * recency
             + weights.interest * post.interest.clamp(-1.0, 1.0)
-            + weights.popularity * (1.0 + taken_up).log10()
+            + weights.popularity * libm::log10(1.0 + taken_up)
             + weights.closeness * f64::from(post.followed)
     }
 
@@ -327,7 +327,7 @@ mod tests {
         fn a_timeline_has_every_post_once(ages in prop::collection::vec(-1e9..1e9, 0..50), by_time: bool) {
             let posts: Vec<_> = ages
                 .iter()
-                .map(|age| CandidatePost { age_seconds: *age, interest: age.sin(), ..CandidatePost::default() })
+                .map(|age| CandidatePost { age_seconds: *age, interest: libm::sin(*age), ..CandidatePost::default() })
                 .collect();
             let by = if by_time { By::Time } else { By::Interest };
             let mut order = Feed::default().timeline(&posts, by);

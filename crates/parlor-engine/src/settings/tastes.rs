@@ -73,7 +73,7 @@ impl Tastes {
 
     /// How many times likelier a topic is if `likers` participants like its category.
     pub fn pull(&self, likers: usize) -> f64 {
-        self.draw.powi(i32::try_from(likers).unwrap_or(i32::MAX))
+        libm::pow(self.draw, likers as f64)
     }
 }
 

@@ -9,6 +9,7 @@ mod mechanics;
 mod mystery;
 mod plot;
 mod posting;
+mod proof;
 mod rooms;
 mod stage;
 mod step;

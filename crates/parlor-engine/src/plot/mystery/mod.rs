@@ -9,6 +9,7 @@ mod topics;
 mod wording;
 
 pub use self::accusation::LineAccusation;
+pub(super) use self::topics::COMPLIMENTS;
 pub use self::topics::OpenTopics;
 
 use super::asking::{AskingWay, Inquiry};

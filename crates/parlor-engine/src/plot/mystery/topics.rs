@@ -7,7 +7,7 @@ use crate::plot::mind::{FactMind, KnownFact};
 use crate::treatment::Treatment;
 use parlor_model::World;
 use parlor_model::past_talks::{RecallCue, TermRun};
-use parlor_model::plot::{Fact, FactSecrecy, Quotations};
+use parlor_model::plot::{Fact, Quotations};
 use std::sync::Arc;
 
 /// Maximum number of questions that are offered at a time for single facts.
@@ -16,7 +16,7 @@ const FACT_QUESTIONS_MAX: usize = 8;
 const ANY_FACT: &str = "What else can you tell me?";
 /// Offered for a secret that has no question, once trust alone has earned it.
 const ANY_CONFIDENCE: &str = "Is there something you would tell me in confidence?";
-const COMPLIMENTS: [&str; 3] = [
+pub(in crate::plot) const COMPLIMENTS: [&str; 3] = [
     "You have been wonderfully helpful.",
     "You are very kind.",
     "I really admire you.",
@@ -37,7 +37,11 @@ impl OpenTopics<'_> {
 
     /// The highest trust that any secret of the world needs.
     pub fn trust_needed(world: &World) -> Option<f64> {
-        let needed = world.plot.facts.all().filter_map(|fact| trust_for(fact));
+        let needed = world
+            .plot
+            .facts
+            .all()
+            .filter_map(|fact| fact.trust_needed());
         needed.max_by(f64::total_cmp)
     }
 
@@ -136,13 +140,6 @@ impl<'a> Interview<'a, '_> {
     fn is_due(self, fact: &Fact) -> bool {
         let mut after = fact.question.after.iter();
         after.all(|note| self.mind.is_known_to_all(*note))
-    }
-}
-
-fn trust_for(fact: &Fact) -> Option<f64> {
-    match &fact.secrecy {
-        FactSecrecy::Until(condition) => condition.trust,
-        FactSecrecy::None | FactSecrecy::Kept => None,
     }
 }
 

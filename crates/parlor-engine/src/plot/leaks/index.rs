@@ -1,0 +1,155 @@
+//! Recognises the words of secrets in other texts.
+//!
+//! A text gives a secret away if a few of its sentences in a row have the words of the secret, or of one of its longer
+//! sentences, and are about one of the characters whom it names. The order of the words doesn't matter, nor do filler words.
+
+use crate::plot::names::TITLES;
+use parlor_model::World;
+use parlor_model::plot::Fact;
+use parlor_model::words::{self, is_filler};
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+/// A part of a secret gives something away only if it has this many words.
+const SENTENCE_WORDS_MIN: usize = 4;
+/// A secret with fewer words than this is only recognised together with its names.
+const NAMELESS_WORDS_MIN: usize = 3;
+/// Of this many words or more, one may be missing.
+const LENIENT_WORDS_MIN: usize = 8;
+/// How many sentences in a row are read together. The stop after a title counts as the end of one.
+const NEIGHBOURS: usize = 4;
+
+/// Whom "I" or "he" can mean in a text.
+#[derive(Clone, Copy)]
+pub(super) enum TextOwner<'a> {
+    /// The text describes the world, and is about those whom it names.
+    Nobody,
+    Named(&'a str),
+    /// Any character can say it.
+    Anybody,
+}
+
+/// A secret or one of its sentences, as the words that give it away.
+struct SecretPassage {
+    secret: usize,
+    words: Vec<String>,
+    /// The words of the names that the secret has.
+    subjects: Vec<String>,
+}
+
+impl SecretPassage {
+    fn misses_max(&self) -> usize {
+        usize::from(self.words.len() >= LENIENT_WORDS_MIN)
+    }
+}
+
+pub(super) struct SecretIndex {
+    passages: Vec<SecretPassage>,
+    /// Lists each passage under its rarest words, one more than may be missing. So a text is compared with few passages.
+    by_word: HashMap<String, Vec<usize>>,
+}
+
+impl SecretIndex {
+    pub(super) fn of(world: &World, secrets: &[&Fact]) -> Self {
+        let names = world.cast.iter().flat_map(|one| words::query(&one.name));
+        let names: HashSet<_> = names.chain(TITLES.map(str::to_owned)).collect();
+        let mut passages = Vec::new();
+        for (secret, fact) in secrets.iter().enumerate() {
+            // Single sentences of what a character says are often turns of phrase, which others use too.
+            let said = fact
+                .says
+                .iter()
+                .filter_map(|says| words_of_whole(says, &names));
+            let parts = telling_words(&fact.text, &names).into_iter().chain(said);
+            let mut subjects = content_words(&fact.text);
+            subjects.retain(|word| names.contains(word) && !TITLES.contains(&word.as_str()));
+            passages.extend(parts.map(|words| SecretPassage {
+                secret,
+                words,
+                subjects: subjects.clone(),
+            }));
+        }
+
+        let mut counts: HashMap<&str, usize> = HashMap::new();
+        for word in passages.iter().flat_map(|passage| &passage.words) {
+            *counts.entry(word).or_default() += 1;
+        }
+
+        let mut by_word: HashMap<String, Vec<usize>> = HashMap::new();
+        for (number, passage) in passages.iter().enumerate() {
+            let mut rarest: Vec<_> = passage.words.iter().collect();
+            rarest.sort_by_key(|word| counts[word.as_str()]);
+            for word in rarest.into_iter().take(passage.misses_max() + 1) {
+                by_word.entry(word.clone()).or_default().push(number);
+            }
+        }
+        Self { passages, by_word }
+    }
+
+    /// The secrets that any of these texts gives away.
+    pub(super) fn found_in(
+        &self,
+        owner: TextOwner<'_>,
+        texts: impl IntoIterator<Item = impl AsRef<str>>,
+    ) -> BTreeSet<usize> {
+        let speaker = match owner {
+            TextOwner::Named(name) => words::query(name),
+            TextOwner::Nobody | TextOwner::Anybody => Vec::new(),
+        };
+
+        let mut found = BTreeSet::new();
+        for text in texts {
+            let sentences: Vec<_> = sentences(text.as_ref()).map(content_words).collect();
+            for neighbours in sentences.windows(NEIGHBOURS.min(sentences.len()).max(1)) {
+                let window: HashSet<_> =
+                    speaker.iter().chain(neighbours.iter().flatten()).collect();
+
+                let listed = window.iter().filter_map(|word| self.by_word.get(*word));
+                for passage in listed.flatten().map(|number| &self.passages[*number]) {
+                    let missing = passage.words.iter().filter(|word| !window.contains(word));
+                    let has_subject = matches!(owner, TextOwner::Anybody)
+                        || passage.subjects.is_empty()
+                        || passage.subjects.iter().any(|name| window.contains(name));
+                    if has_subject && missing.count() <= passage.misses_max() {
+                        found.insert(passage.secret);
+                    }
+                }
+            }
+        }
+        found
+    }
+}
+
+/// The sets of words that give a secret away: those of its whole text, and those of each longer sentence.
+fn telling_words(text: &str, names: &HashSet<String>) -> Vec<Vec<String>> {
+    let parts = sentences(text).map(|sentence| nameless_words(sentence, names));
+    let mut sets: Vec<_> = parts
+        .filter(|words| words.len() >= SENTENCE_WORDS_MIN)
+        .collect();
+    sets.extend(words_of_whole(text, names));
+    sets.dedup();
+    sets
+}
+
+fn words_of_whole(text: &str, names: &HashSet<String>) -> Option<Vec<String>> {
+    let nameless =
+        Some(nameless_words(text, names)).filter(|words| words.len() >= NAMELESS_WORDS_MIN);
+    nameless.or_else(|| Some(content_words(text)).filter(|words| words.len() > 1))
+}
+
+fn nameless_words(text: &str, names: &HashSet<String>) -> Vec<String> {
+    let mut words = content_words(text);
+    words.retain(|word| !names.contains(word));
+    words
+}
+
+/// The sentences of a text. A quotation counts as one of its own.
+fn sentences(text: &str) -> impl Iterator<Item = &str> {
+    let parts = text.split(['.', '!', '?', '。', '！', '？', '“', '„', '«', '「']);
+    parts.filter(|part| part.contains(char::is_alphanumeric))
+}
+
+fn content_words(text: &str) -> Vec<String> {
+    let mut words = words::query(text);
+    words.retain(|word| !is_filler(word));
+    words
+}

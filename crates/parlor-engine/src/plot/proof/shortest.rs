@@ -1,0 +1,175 @@
+//! Finds the solution of a mystery that takes the fewest moves.
+
+use super::sleuth::{Sleuth, SleuthMove, SolutionStep};
+use parlor_model::plot::{CastCircle, Fact};
+use parlor_model::{Character, FactId, World};
+use std::sync::Arc;
+
+/// How many choices of clues are compared. The problem is a set cover, so a full search may take forever.
+const CHOICES_MAX: u32 = 300;
+
+/// Moves with which a new player solves the case.
+#[derive(Debug, Clone)]
+pub struct CaseSolution {
+    pub steps: Vec<SolutionStep>,
+    pub culprit: Arc<Character>,
+    /// False if the search for a shorter one was given up.
+    pub is_shortest: bool,
+}
+
+impl CaseSolution {
+    /// `thorough` is a player who has asked everything, and has found no flaw.
+    pub(super) fn shortest(
+        thorough: &Sleuth<'_>,
+        culprit: &Arc<Character>,
+        notes_min: usize,
+    ) -> Self {
+        let mut search = MoveSearch {
+            thorough,
+            goals: goals(thorough, culprit),
+            notes_min,
+            best: thorough.steps.clone(),
+            choices_left: CHOICES_MAX,
+        };
+        search.extend(Sleuth::new(thorough.world));
+
+        Self {
+            steps: search.best,
+            culprit: culprit.clone(),
+            is_shortest: search.choices_left > 0,
+        }
+    }
+
+    /// A sentence that gives its length, and nothing away.
+    pub fn summary(&self) -> String {
+        let which = if self.is_shortest {
+            "the shortest solution"
+        } else {
+            "the shortest solution found"
+        };
+        let moves = self.steps.len() + 1;
+        format!("the mystery can be solved: {which} takes {moves} moves, counting the accusation")
+    }
+
+    /// A sentence for each move, with the notes that it gets.
+    pub fn in_words(&self, world: &World) -> Vec<String> {
+        let mut moves = Vec::new();
+        for step in &self.steps {
+            let suspect = &step.suspect.name;
+            let mut words = match &step.made {
+                SleuthMove::Ask(question) => format!("Ask {suspect}: \"{question}\""),
+                SleuthMove::Compliment => format!("Pay {suspect} a compliment."),
+                SleuthMove::Confront(note) => {
+                    let gets_it =
+                        |step: &SolutionStep| step.told.iter().any(|fact| fact.id == note.id);
+                    let number = 1 + self.steps.iter().position(gets_it).unwrap_or_default();
+                    format!("Confront {suspect} with the note from move {number}.")
+                }
+            };
+
+            for fact in &step.told {
+                words += &format!("\n{}{}", fact.text, bearing_of(fact, world));
+            }
+            moves.push(words);
+        }
+
+        moves.push(format!("Accuse {}.", self.culprit.name));
+        moves
+    }
+}
+
+/// What a note means for the case, in brackets.
+fn bearing_of(fact: &Fact, world: &World) -> String {
+    if fact.covers.is_some() {
+        return " (a lie)".to_owned();
+    }
+
+    let names = |verb: &str, circle: &CastCircle| {
+        let members = world.public_cast().filter(|one| circle.includes(one));
+        let names: Vec<_> = members.map(|one| one.name.as_str()).collect();
+        (!names.is_empty()).then(|| format!(" ({verb} {})", names.join(", ")))
+    };
+    let bearings = [
+        names("clears", &fact.clears),
+        names("accuses", &fact.accuses),
+    ];
+    bearings.into_iter().flatten().collect()
+}
+
+/// What a solution must show, each as the facts of which any one shows it: that an innocent is cleared, that the culprit
+/// is accused, and that a false alibi of theirs is exposed.
+fn goals(thorough: &Sleuth<'_>, culprit: &Character) -> Vec<Vec<FactId>> {
+    let truths_that = |shows: &dyn Fn(&Fact) -> bool| {
+        let showing = thorough.truths().filter(|fact| shows(fact));
+        showing.map(|fact| fact.id).collect::<Vec<_>>()
+    };
+
+    let innocents = thorough.world.public_cast();
+    let innocents = innocents.filter(|one| one.slug != culprit.slug);
+    let mut goals: Vec<_> = innocents
+        .map(|one| truths_that(&|fact| fact.clears.includes(one)))
+        .collect();
+    goals.push(truths_that(&|fact| fact.accuses.includes(culprit)));
+
+    let alibis = thorough.world.plot.facts.all();
+    let alibis = alibis.filter(|fact| fact.clears.includes(culprit));
+    goals.extend(alibis.map(|lie| Vec::from_iter(lie.covers)));
+
+    goals.retain(|facts| !facts.is_empty());
+    goals
+}
+
+/// A branch-and-bound search, which plays each choice of clues for the goals.
+struct MoveSearch<'a, 'b> {
+    thorough: &'b Sleuth<'a>,
+    goals: Vec<Vec<FactId>>,
+    notes_min: usize,
+    best: Vec<SolutionStep>,
+    choices_left: u32,
+}
+
+impl<'a> MoveSearch<'a, '_> {
+    fn extend(&mut self, sleuth: Sleuth<'a>) {
+        let is_open = |facts: &&Vec<FactId>| !facts.iter().any(|fact| sleuth.knows(*fact));
+        let Some(goal) = self.goals.iter().find(is_open) else {
+            return self.finish(sleuth);
+        };
+
+        // One choice is always followed, so that there is a fair result when the search is given up.
+        let mut choices = Vec::new();
+        for fact in goal {
+            if !choices.is_empty() && self.choices_left == 0 {
+                break;
+            }
+            self.choices_left = self.choices_left.saturating_sub(1);
+            let mut choice = sleuth.clone();
+            choices.extend(choice.pursue(*fact).then_some(choice));
+        }
+
+        choices.sort_by_key(|choice| choice.steps.len());
+        for (rank, choice) in choices.into_iter().enumerate() {
+            if choice.steps.len() < self.best.len() && (rank == 0 || self.choices_left > 0) {
+                self.extend(choice);
+            }
+        }
+    }
+
+    /// Collects the notes that an accusation still needs, first those that take a single move.
+    fn finish(&mut self, mut sleuth: Sleuth<'a>) {
+        for moves_max in [1, usize::MAX] {
+            for fact in self.thorough.notes() {
+                if sleuth.notes().count() >= self.notes_min || sleuth.knows(fact.id) {
+                    continue;
+                }
+                let mut further = sleuth.clone();
+                if further.hear(fact) && further.steps.len() - sleuth.steps.len() <= moves_max {
+                    sleuth = further;
+                }
+            }
+        }
+
+        if sleuth.notes().count() >= self.notes_min && sleuth.steps.len() <= self.best.len() {
+            self.best = sleuth.steps;
+        }
+    }
+}

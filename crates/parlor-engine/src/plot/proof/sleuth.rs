@@ -1,0 +1,284 @@
+//! A simulated player, who talks with each scripted suspect alone and makes only the moves that the page offers.
+
+use crate::mood::{TREATED_LINES_MAX, bond_treated};
+use crate::plot::mystery::COMPLIMENTS;
+use crate::plot::{FactMind, OpenTopics, PlotListener, PlotTurn};
+use crate::treatment::Treatment;
+use parlor_model::plot::{Fact, FactBook};
+use parlor_model::{Character, Dice, FactId, Prompt, Purpose, Slug, World};
+use std::collections::{HashMap, HashSet};
+use std::sync::Arc;
+use uuid::Uuid;
+
+#[derive(Debug, Clone)]
+pub enum SleuthMove {
+    Ask(String),
+    Compliment,
+    /// Puts a note to the suspect.
+    Confront(Arc<Fact>),
+}
+
+/// A move, and the notes that it gets.
+#[derive(Debug, Clone)]
+pub struct SolutionStep {
+    pub suspect: Arc<Character>,
+    pub made: SleuthMove,
+    pub told: Vec<Arc<Fact>>,
+}
+
+#[derive(Clone)]
+pub(super) struct Sleuth<'a> {
+    pub(super) world: &'a World,
+    listeners: [PlotListener; 1],
+    /// How the latest lines have treated each suspect.
+    treatments: HashMap<Slug, Vec<Option<Treatment>>>,
+    /// The moves that got a note or won trust.
+    pub(super) steps: Vec<SolutionStep>,
+}
+
+impl SleuthMove {
+    /// The line that the page sends for it.
+    pub fn line(&self) -> &str {
+        match self {
+            Self::Ask(question) => question,
+            Self::Compliment => COMPLIMENTS[0],
+            Self::Confront(note) => &note.text,
+        }
+    }
+}
+
+impl<'a> Sleuth<'a> {
+    pub(super) fn new(world: &'a World) -> Self {
+        Self {
+            world,
+            listeners: Default::default(),
+            treatments: HashMap::new(),
+            steps: Vec::new(),
+        }
+    }
+
+    /// The most trust with which a question is ever answered.
+    pub(super) fn trust_max() -> f64 {
+        OpenTopics::next_trust(&[Some(Treatment::Kind); TREATED_LINES_MAX - 1])
+    }
+
+    pub(super) fn knows(&self, fact: FactId) -> bool {
+        self.listeners[0].case.knows(fact)
+    }
+
+    /// The notes, in the order in which they were heard.
+    pub(super) fn notes(&self) -> impl Iterator<Item = &'a Arc<Fact>> {
+        let learned = self.listeners[0].case.learned().iter();
+        learned.filter_map(|id| self.world.plot.facts.get(*id))
+    }
+
+    /// The notes that are not lies.
+    pub(super) fn truths(&self) -> impl Iterator<Item = &'a Arc<Fact>> {
+        self.notes().filter(|fact| fact.covers.is_none())
+    }
+
+    /// Starts with these notes, as a player who has come by them in some other order.
+    pub(super) fn assume(&mut self, facts: impl Iterator<Item = FactId>) {
+        for fact in facts {
+            self.listeners[0].case.hear(fact, None);
+        }
+    }
+
+    /// Goes round the suspects until none of them has anything new to say.
+    pub(super) fn ask_everything(&mut self) {
+        loop {
+            let before = self.notes().count();
+            for suspect in self.world.public_cast() {
+                self.interview(suspect);
+            }
+            if self.notes().count() == before {
+                return;
+            }
+        }
+    }
+
+    /// Asks the open questions first, because a lie is only told until its secret is out.
+    fn interview(&mut self, suspect: &Arc<Character>) {
+        let mut open = self.world.plot.facts.witnessed_by(suspect);
+        open.retain(|fact| !self.knows(fact.id) && self.has_notes_for(fact));
+        if open.is_empty() {
+            return;
+        }
+        self.ask_questions(suspect);
+
+        for secret in open.into_iter().filter(|fact| fact.is_secret()) {
+            if self.knows(secret.id) {
+                continue;
+            }
+            let better = self.ways_with(suspect, secret).next();
+            if let Some(better) = better {
+                *self = better;
+            }
+        }
+    }
+
+    fn ask_questions(&mut self, suspect: &Arc<Character>) {
+        for question in self.questions(suspect) {
+            while self.make(suspect, &question) {}
+        }
+    }
+
+    /// Hears a fact, after those that lead to it. Returns false if that is impossible.
+    pub(super) fn pursue(&mut self, fact: FactId) -> bool {
+        self.pursue_once(fact, &mut HashSet::new())
+    }
+
+    fn pursue_once(&mut self, id: FactId, tried: &mut HashSet<FactId>) -> bool {
+        let Some(fact) = self
+            .world
+            .plot
+            .facts
+            .get(id)
+            .filter(|_| !self.knows(id) && tried.insert(id))
+        else {
+            return self.knows(id);
+        };
+        // The notes that its question waits for are only fetched if no other move gets it.
+        [fact.needs(), &fact.question.after]
+            .into_iter()
+            .any(|leads| {
+                leads.iter().all(|lead| self.pursue_once(*lead, tried))
+                    && (self.knows(id) || self.hear(fact))
+            })
+    }
+
+    /// Hears a fact in the fewest moves. Returns false if no move gets it now.
+    pub(super) fn hear(&mut self, fact: &Fact) -> bool {
+        let witnesses = self.world.public_cast();
+        let witnesses = witnesses.filter(|suspect| fact.is_witnessed_by(suspect));
+
+        let mut best: Option<Self> = None;
+        for way in witnesses.flat_map(|suspect| self.ways_with(suspect, fact)) {
+            let is_direct = way.steps.len() == self.steps.len() + 1;
+            if (best.as_ref()).is_none_or(|best| way.steps.len() < best.steps.len()) {
+                best = Some(way);
+            }
+            if is_direct {
+                break;
+            }
+        }
+        best.map(|best| *self = best).is_some()
+    }
+
+    /// The states after each way of getting a fact from a suspect. A move may have to be repeated, since other facts can
+    /// come first.
+    fn ways_with(&self, suspect: &Arc<Character>, fact: &Fact) -> impl Iterator<Item = Self> {
+        let mut trusted = self.clone();
+        let is_open = self.has_notes_for(fact) && trusted.win_trust(suspect, fact);
+
+        let mut moves = Vec::new();
+        if is_open {
+            let notes = fact.needs().iter();
+            let notes = notes.filter_map(|id| self.world.plot.facts.get(*id));
+            moves.extend(notes.cloned().map(SleuthMove::Confront));
+
+            let mut questions = trusted.questions(suspect);
+            questions
+                .sort_by_key(|question| fact.question.text.as_deref() != Some(question.line()));
+            moves.extend(questions);
+        }
+
+        moves.into_iter().filter_map(move |made| {
+            let mut way = trusted.clone();
+            while !way.knows(fact.id) {
+                (way.win_trust(suspect, fact) && way.make(suspect, &made)).then_some(())?;
+            }
+            Some(way)
+        })
+    }
+
+    pub(super) fn has_notes_for(&self, fact: &Fact) -> bool {
+        fact.needs().iter().all(|note| self.knows(*note))
+    }
+
+    /// Pays compliments until the suspect may tell this fact. Returns false if no number of them is enough.
+    fn win_trust(&mut self, suspect: &Arc<Character>, fact: &Fact) -> bool {
+        let Some(needed) = fact.trust_needed() else {
+            return true;
+        };
+        if needed > Self::trust_max() {
+            return false;
+        }
+        for _ in 0..TREATED_LINES_MAX {
+            if OpenTopics::next_trust(self.treatments_of(suspect)) >= needed {
+                return true;
+            }
+            self.make(suspect, &SleuthMove::Compliment);
+        }
+        false
+    }
+
+    /// The treatments that still count when the next line is answered.
+    fn treatments_of(&self, suspect: &Character) -> &[Option<Treatment>] {
+        let all = self.treatments.get(&suspect.slug);
+        let all = all.map_or(&[][..], Vec::as_slice);
+        &all[all.len().saturating_sub(TREATED_LINES_MAX - 1)..]
+    }
+
+    /// The questions that the page offers for a suspect now.
+    fn questions(&mut self, suspect: &Character) -> Vec<SleuthMove> {
+        self.listeners[0].trust = Some(OpenTopics::next_trust(self.treatments_of(suspect)));
+        let mind = FactMind {
+            world: self.world,
+            posted: &FactBook::default(),
+            me: suspect,
+            listeners: &self.listeners,
+        };
+        let topics = OpenTopics { mind }.list(0).into_iter();
+        let questions = topics.filter(|topic| !COMPLIMENTS.contains(&topic.as_str()));
+        questions.map(SleuthMove::Ask).collect()
+    }
+
+    /// Makes a move. Returns true if it got a new note. A question or a note that got none counts as never said.
+    fn make(&mut self, suspect: &Arc<Character>, made: &SleuthMove) -> bool {
+        let treatment = Treatment::of(made.line(), &suspect.name);
+        let treatments = self.treatments_of(suspect).iter().copied();
+        self.listeners[0].trust = bond_treated(treatments.chain([treatment])).or(Some(0.0));
+
+        let mut told = self.told_for(suspect, made.line());
+        told.retain(|fact| !self.knows(fact.id));
+        let has_news = !told.is_empty();
+        if !has_news && !matches!(made, SleuthMove::Compliment) {
+            return false;
+        }
+
+        for fact in &told {
+            self.listeners[0].case.hear(fact.id, Some(&suspect.slug));
+        }
+        let treatments = self.treatments.entry(suspect.slug.clone()).or_default();
+        treatments.push(treatment);
+        self.steps.push(SolutionStep {
+            suspect: suspect.clone(),
+            made: made.clone(),
+            told,
+        });
+        has_news
+    }
+
+    /// The facts that a scripted suspect recites in answer to a line.
+    fn told_for(&self, suspect: &Arc<Character>, line: &str) -> Vec<Arc<Fact>> {
+        let mut prompt = Prompt::new(suspect.clone(), Purpose::Reply, Dice::new(0, Uuid::nil()));
+        let turn = PlotTurn {
+            mind: FactMind {
+                world: self.world,
+                posted: &FactBook::default(),
+                me: suspect,
+                listeners: &self.listeners,
+            },
+            said: Some(line),
+            event: None,
+            allowed: None,
+            narration: &[],
+            deeds: &[],
+        };
+
+        let outlook = turn.add_to(&mut prompt);
+        let words = prompt.plot.and_then(|plot| plot.scripted_words);
+        words.map_or_else(Vec::new, |words| outlook.recited(&words))
+    }
+}
