@@ -107,7 +107,7 @@ impl Chat {
             if n > 0 {
                 text.push(' ');
             }
-            let rank = (WORDS as f64).powf(self.roll.unit()) as usize - 1;
+            let rank = libm::pow(WORDS as f64, self.roll.unit()) as usize - 1;
             text.push_str(&self.words[rank.min(WORDS - 1)]);
         }
         text.push_str(["", ".", "!", "?"][self.roll.below(4)]);

@@ -14,6 +14,7 @@ pub use super::trial::try_out;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_model::client::ReplyForm;
+use parlor_model::prompt::PromptOutline;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
@@ -355,6 +356,10 @@ impl ChatModel for LlmDialect {
     async fn relevant_in_sight(&self, prompt: &Prompt) -> Vec<LineKey> {
         let limits = self.limits(prompt).await;
         ChatLayout::new(prompt, &limits).memories().relevant_keys
+    }
+
+    async fn outline(&self, prompt: &Prompt) -> Option<PromptOutline> {
+        Some(ChatLayout::outline(prompt, &self.limits(prompt).await))
     }
 
     fn embedder(&self) -> Option<Arc<dyn Embedder>> {

@@ -132,7 +132,7 @@ impl ReplayIndex {
     fn rarity(&self, lines: usize) -> f32 {
         let all = self.count as f32;
         let with = lines as f32;
-        (1.0 + (all - with + 0.5) / (with + 0.5)).ln()
+        libm::logf(1.0 + (all - with + 0.5) / (with + 0.5))
     }
 
     /// BM25's factor for a term that occurs once in this line, given the line's length.

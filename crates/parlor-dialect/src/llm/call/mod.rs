@@ -60,6 +60,8 @@ pub struct Call<'a> {
 #[derive(Debug, Clone, PartialEq)]
 pub struct ModelAnswer<T> {
     pub value: T,
+    /// How many requests it took. Those that a rate limit rejected don't count.
+    pub requests: u32,
     /// The tokens of all its requests.
     pub spent: TokenCount,
     /// See [`Completion::version`].
@@ -182,6 +184,7 @@ impl<'a> Call<'a> {
         mut reader: R,
     ) -> Result<ModelAnswer<R::Value>, ModelError> {
         let mut request = self.request(&prompt, None).await;
+        let mut requests = 0;
         let mut spent = TokenCount::default();
         let mut repetitions = Repetitions::default();
 
@@ -191,6 +194,7 @@ impl<'a> Call<'a> {
             let sink = reader.begin(self.model);
             let error = match self.model.complete(&corrected, sink).await {
                 Ok(reply) => {
+                    requests += reply.attempts;
                     spent += reply.spent;
                     repetitions.replies += 1;
                     let read = reader.read(&reply).inspect_err(|_| self.model.discarded());
@@ -199,6 +203,7 @@ impl<'a> Call<'a> {
                         Ok(value) => {
                             return Ok(ModelAnswer {
                                 value,
+                                requests,
                                 spent,
                                 version,
                                 sent: reply.sent,
@@ -211,6 +216,7 @@ impl<'a> Call<'a> {
                 Err(error) => error,
             };
 
+            requests += error.requests;
             spent += error.spent;
             match self
                 .retry_request(&error, &request, &prompt, &mut repetitions)
@@ -226,6 +232,7 @@ impl<'a> Call<'a> {
         salvaged
             .map(|value| ModelAnswer {
                 value,
+                requests,
                 spent,
                 version: None,
                 sent: None,

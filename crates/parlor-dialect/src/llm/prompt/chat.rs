@@ -1,7 +1,7 @@
 //! Builds the prompt for talking to a person: the card as its author intended it, and few rules.
 //!
 //! ```text
-//! system   who talks, the persona, the scenario, examples, memories             constant during a talk
+//! system   who talks, the card, personas, the scenario, examples, memories      constant during a talk
 //! turns    the greeting and the latest lines                                    grow, and are dropped in blocks
 //! note     lore, the date, relevant older lines, the mood, the last reminder    different every time
 //! ```
@@ -13,6 +13,8 @@ mod days;
 mod marks;
 mod memories;
 mod note;
+mod outline;
+mod personas;
 
 use super::card::SpeakerTexts;
 use super::client::ClientLayout;
@@ -28,6 +30,7 @@ use parlor_model::card::limits::LORE_TOKENS_MAX;
 use parlor_model::card::lore::{Lore, LoreBudget, LorePlace};
 use parlor_model::likeness::COLONS;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::prompt::PromptPartKind;
 use parlor_model::{ChatPrompt, Crisis, Prompt, PromptLine};
 use parlor_ports::dialect::PersonaOverflow;
 use std::borrow::Cow;
@@ -276,27 +279,35 @@ impl<'a> ChatLayout<'a> {
         data::addressee(self.prompt, "the person")
     }
 
-    /// The system text, without the memories.
-    fn standing_text(&self) -> String {
+    /// The parts of the system text, without the memories. Some may be empty.
+    fn standing_parts(&self) -> Vec<(PromptPartKind, String)> {
         let prompt = self.prompt;
         let mut scene = self.texts.scenario.clone();
         if prompt.speaker.card.is_none() && !prompt.setting.about.is_empty() {
             scene.push(system::fact(&prompt.setting.about));
         }
         scene.extend(prompt.note.as_deref().map(system::scene_note));
+        let character = system::persona(prompt, &self.texts.persona);
         let mut parts = vec![
-            self.instruction(),
-            system::persona(prompt, &self.texts.persona).join("\n"),
-            scene.join("\n"),
+            (PromptPartKind::Instructions, self.instruction()),
+            (PromptPartKind::Character, character.join("\n")),
+            (PromptPartKind::Personas, self.personas().0),
+            (PromptPartKind::Scenario, scene.join("\n")),
         ];
 
         if !self.texts.examples.is_empty() {
             let examples = self.texts.examples.join("\n\n");
-            parts.push(format!("How you talk, from other chats:\n{examples}"));
+            let examples = format!("How you talk, from other chats:\n{examples}");
+            parts.push((PromptPartKind::Examples, examples));
         }
+        parts
+    }
 
-        parts.retain(|part| !part.is_empty());
-        let text = parts.join("\n\n");
+    /// The system text, without the memories.
+    fn standing_text(&self) -> String {
+        let prompt = self.prompt;
+        let parts = self.standing_parts().into_iter().map(|(_, text)| text);
+        let text = Vec::from_iter(parts.filter(|text| !text.is_empty())).join("\n\n");
         if prompt.to == [NAMELESS] && text.contains(NAMELESS) {
             return format!(
                 "{text}\n\n\"{NAMELESS}\" stands for the person's name: never call them that."
@@ -424,7 +435,7 @@ impl<'a> ChatLayout<'a> {
         self.report.recalled_dropped = memories.dropped;
 
         let (mut turns, mark) = self.history(self.report.memory_dropped);
-        let note = self.note(memories.changing, self.cue());
+        let note = self.note(memories.changing);
         let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
         let note = format!("{}{note}", gap.map_or("", |_| "\n"));
         append(&mut turns, TurnRole::User, None, &note);

@@ -4,6 +4,7 @@ use super::data::{self, SpeakerNames};
 use super::{NOTES_TOKENS, PromptLimits};
 use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
+use parlor_model::room::NARRATOR;
 use parlor_model::{Prompt, PromptLine};
 
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
@@ -27,6 +28,8 @@ pub(in crate::llm) fn summary_rows(
     let rows = lines.iter().map_while(|line| {
         let who = if line.from == prompt.speaker.name {
             &me
+        } else if *line.from == *NARRATOR {
+            NARRATOR
         } else {
             &whom
         };

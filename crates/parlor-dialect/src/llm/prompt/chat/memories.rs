@@ -11,7 +11,7 @@ use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::LineKey;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::prompt::{MemorySource, RecalledLine};
+use parlor_model::prompt::{MemorySource, PromptPartKind, RecalledLine};
 use parlor_model::story_date::StoryDate;
 use parlor_ports::dialect::MemoryRoom;
 use std::collections::{BTreeMap, HashSet};
@@ -30,7 +30,7 @@ pub(in crate::llm) struct FittedMemories {
     /// The text that ends the system text.
     pub(super) standing: String,
     /// The parts that go into the note.
-    pub(super) changing: Vec<String>,
+    pub(super) changing: Vec<(PromptPartKind, String)>,
     /// The relevant lines that were included in either place.
     pub(in crate::llm) relevant_keys: Vec<LineKey>,
     /// The number of relevant lines that were left out.
@@ -158,10 +158,10 @@ impl ChatLayout<'_> {
         let memories = &self.chat.memories;
         let room = self.memory_room();
         let summary = self.summary();
-        let mut changing = self.recollections();
-        let mut dropped = self.prompt.recalled.len() - changing.len();
+        let recollections = self.recollections();
+        let mut dropped = self.prompt.recalled.len() - recollections.len();
         let taken = estimate(&summary)
-            + changing
+            + recollections
                 .iter()
                 .map(|part| estimate(part) + 1)
                 .sum::<usize>();
@@ -200,7 +200,11 @@ impl ChatLayout<'_> {
         let relevant_keys: Vec<_> = keys.filter(|key| in_sight.contains(key)).collect();
         dropped += memories.relevant.len() - relevant_keys.len();
 
-        changing.extend(relevant.text("You remember this too; what is later counts more:"));
+        let recollections = recollections.into_iter();
+        let mut changing =
+            Vec::from_iter(recollections.map(|text| (PromptPartKind::Recollections, text)));
+        let relevant = relevant.text("You remember this too; what is later counts more:");
+        changing.extend(relevant.map(|text| (PromptPartKind::Memories, text)));
         let standing = standing.text("\n\nWhat you remember; what is later counts more:");
         FittedMemories {
             standing: standing.unwrap_or_default() + &summary,

@@ -7,6 +7,7 @@ use crate::llm::tokens::estimate;
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
+use parlor_model::prompt::PromptPartKind;
 use parlor_model::story_date::StoryDate;
 use parlor_model::{ChatTask, PromptLine};
 
@@ -43,28 +44,40 @@ impl ChatLayout<'_> {
     }
 
     /// The note that follows the history.
-    pub(super) fn note(&self, memories: Vec<String>, cue: Option<String>) -> String {
+    pub(super) fn note(&self, memories: Vec<(PromptPartKind, String)>) -> String {
+        let parts = self.note_parts(memories).into_iter().map(|(_, text)| text);
+        format!("{NOTE_BEGINS} {}]", Vec::from_iter(parts).join("\n"))
+    }
+
+    pub(super) fn note_parts(
+        &self,
+        memories: Vec<(PromptPartKind, String)>,
+    ) -> Vec<(PromptPartKind, String)> {
         let prompt = self.prompt;
         let whom = self.whom();
+        let of = |kind: PromptPartKind| move |text: String| (kind, text);
+        let situation = of(PromptPartKind::Situation);
+
         let lore = self.moving_lore.iter();
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
-        let mut parts: Vec<_> = lore
-            .map(|lore| data::noted(&lore.text, &self.names))
-            .collect();
-        parts.extend(self.today());
+        let lore = lore.map(|lore| data::noted(&lore.text, &self.names));
+        let mut parts: Vec<_> = lore.map(of(PromptPartKind::Lore)).collect();
+        parts.extend(self.today().map(situation));
         parts.extend(memories);
-        parts.extend(self.facts());
-        parts.extend(prompt.mood.and_then(words::mood).map(str::to_owned));
-        parts.extend(prompt.bond.and_then(|bond| words::bond(bond, &whom)));
-        parts.extend(self.authors_note());
-        parts.extend(self.secrecy_rule());
-        parts.extend(cue);
+        parts.extend(self.facts().into_iter().map(of(PromptPartKind::Facts)));
+
+        let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
+        let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
+        parts.extend(mood.into_iter().chain(bond).map(situation));
+        parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
+        parts.extend(self.secrecy_rule().map(situation));
+        parts.extend(self.cue().map(situation));
         if !prompt.form().is_some_and(ReplyForm::needs_model) {
-            parts.push(self.reminder());
+            parts.push((PromptPartKind::Reminder, self.reminder()));
         }
-        parts.extend(crisis::rule(prompt, &whom));
-        parts.extend(self.client.form_rule());
-        format!("{NOTE_BEGINS} {}]", parts.join("\n"))
+        parts.extend(crisis::rule(prompt, &whom).map(situation));
+        parts.extend(self.client.form_rule().map(situation));
+        parts
     }
 
     /// A client that sends its own conversation may have its own idea of the date, so none is added for it.
@@ -93,7 +106,7 @@ impl ChatLayout<'_> {
     }
 
     /// The instruction that asks for a line when the person has not just spoken.
-    pub(super) fn cue(&self) -> Option<String> {
+    fn cue(&self) -> Option<String> {
         let whom = self.whom();
         if let Some(event) = self.prompt.event() {
             let event = data::quoted(event, &self.names);

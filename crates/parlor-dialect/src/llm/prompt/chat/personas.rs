@@ -1,0 +1,35 @@
+//! Tells a model who the people are that it talks to, in their own words.
+
+use super::ChatLayout;
+use crate::llm::prompt::data;
+use crate::llm::tokens::head;
+use parlor_model::nameless::NAMELESS;
+
+/// Together they take at most 1/n of the context.
+const PERSONAS_SHARE: usize = 4;
+
+impl ChatLayout<'_> {
+    /// Returns one row for each description, and whether any had to be cut.
+    pub(super) fn personas(&self) -> (String, bool) {
+        let personas = self.chat.personas.iter();
+        let described: Vec<_> = personas
+            .filter(|persona| !persona.description.is_empty())
+            .collect();
+        let share =
+            self.limits.context_tokens_max as usize / PERSONAS_SHARE / described.len().max(1);
+
+        let mut is_cut = false;
+        let mut rows = Vec::new();
+        for persona in described {
+            let who = match persona.name.as_str() {
+                NAMELESS => self.whom(),
+                name => data::name(name),
+            };
+            let words = data::quoted(&persona.description, &self.names);
+            let kept = head(&words, share);
+            is_cut |= kept.len() < words.len();
+            rows.push(format!("About {who}, in their own words: \"{kept}\""));
+        }
+        (rows.join("\n"), is_cut)
+    }
+}
