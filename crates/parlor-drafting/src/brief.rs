@@ -1,0 +1,261 @@
+//! What is to be drafted: the wish of a person, checked and completed.
+
+use crate::language;
+use crate::phrasebook::DraftPhrases;
+use crate::story::{self, PASSAGES_MAX};
+use parlor_dialect::llm::prompt::data;
+use parlor_model::text::grouped;
+use parlor_model::{Slug, words};
+use parlor_ports::world_drafter::DraftWish;
+use serde::{Deserialize, Serialize};
+use std::ops::RangeInclusive;
+
+/// No story within the limit is longer than this, so a larger file need not be read.
+pub const SOURCE_BYTES_MAX: usize = 1 << 20;
+const CAST_MAX: usize = 8;
+/// How many words of a sentence go into the world's name.
+const SLUG_WORDS_MAX: usize = 4;
+const DERIVED_SLUG_BYTES_MAX: usize = 40;
+/// A number counts as the size of the cast only among the first words, as in "the three keepers".
+const COUNTING_WORDS: usize = 2;
+/// Beside one of these words, a number counts something else.
+const NOT_PEOPLE: [&str; 7] = [
+    "hundred", "thousand", "years", "months", "weeks", "days", "hours",
+];
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DraftBrief {
+    pub name: Slug,
+    /// The sentence or the story, as one line that is safe in a prompt.
+    pub(crate) source: String,
+    pub(crate) is_mystery: bool,
+    pub(crate) cast_size: usize,
+    /// The language's English name.
+    pub(crate) language: String,
+    pub(crate) hides_solution: bool,
+    pub seed: u64,
+}
+
+impl DraftBrief {
+    /// Completes a wish. The name is derived from its text, and the caller may replace it. `any_seed` is used if the wish
+    /// has none.
+    ///
+    /// # Errors
+    /// Returns what is wrong with the wish, and the remedy.
+    pub fn new(wish: &DraftWish, any_seed: u64) -> Result<Self, String> {
+        if wish.source.len() > SOURCE_BYTES_MAX {
+            return Err(too_long(&wish.source, None));
+        }
+        if wish.source.contains('\0') {
+            return Err("the story is not plain text: save it as a .txt file".to_owned());
+        }
+        let source = data::line(&wish.source);
+        let language = match &wish.language {
+            Some(name) => language::named(name)?,
+            None => language::of_text(&source),
+        };
+
+        let counted = counted_in(&source, language);
+        let counted = counted.filter(|count| cast_sizes(wish.is_mystery).contains(count));
+        let usual = if wish.is_mystery { 5 } else { 4 };
+        let brief = Self {
+            name: name_of(&source),
+            is_mystery: wish.is_mystery,
+            cast_size: wish.characters.or(counted).unwrap_or(usual),
+            language: language.to_owned(),
+            hides_solution: wish.hides_solution,
+            seed: wish.seed.unwrap_or(any_seed),
+            source,
+        };
+        brief.check().map(|()| brief)
+    }
+
+    pub(crate) fn check(&self) -> Result<(), String> {
+        if !self.source.contains(char::is_alphabetic) {
+            return Err(
+                "there are no words to draft from: describe the world in a sentence".to_owned(),
+            );
+        }
+        let passages = story::passages(&self.source);
+        if passages.len() > PASSAGES_MAX {
+            let fitting = passages[..PASSAGES_MAX].iter();
+            return Err(too_long(
+                &self.source,
+                Some(fitting.map(|text| text.chars().count()).sum()),
+            ));
+        }
+
+        let sizes = cast_sizes(self.is_mystery);
+        if !sizes.contains(&self.cast_size) {
+            let what = if self.is_mystery { "mystery" } else { "world" };
+            return Err(format!(
+                "a drafted {what} has {} to {CAST_MAX} characters, not {}; you can add more to its file",
+                sizes.start(),
+                self.cast_size
+            ));
+        }
+        if self.hides_solution && !self.is_mystery {
+            return Err("only a mystery has a solution to hide".to_owned());
+        }
+        language::named(&self.language).map(drop)
+    }
+
+    /// True if both ask for the same draft. A seed that was drawn doesn't count.
+    pub fn is_like(&self, other: &Self, compares_seeds: bool) -> bool {
+        let seed = if compares_seeds {
+            other.seed
+        } else {
+            self.seed
+        };
+        *self
+            == Self {
+                seed,
+                ..other.clone()
+            }
+    }
+
+    pub(crate) fn is_english(&self) -> bool {
+        self.language == language::ENGLISH
+    }
+
+    /// The phrases of its language, or else the English ones.
+    pub(crate) fn phrasebook(&self) -> &'static DraftPhrases {
+        DraftPhrases::of(&self.language).unwrap_or_else(DraftPhrases::english)
+    }
+
+    /// True if the model has to translate the English phrases.
+    pub(crate) fn needs_translation(&self) -> bool {
+        DraftPhrases::of(&self.language).is_none()
+    }
+}
+
+fn cast_sizes(is_mystery: bool) -> RangeInclusive<usize> {
+    if is_mystery {
+        3..=CAST_MAX
+    } else {
+        2..=CAST_MAX
+    }
+}
+
+fn too_long(story: &str, fitting: Option<usize>) -> String {
+    let limit = fitting.map_or_else(
+        || "about 50,000 of English".to_owned(),
+        |count| format!("about {} of this text", grouped(count / 100 * 100)),
+    );
+    format!(
+        "the story has {} characters, and a draft reads {limit} at most: shorten it, or use its first chapters",
+        grouped(story.chars().count())
+    )
+}
+
+/// The number with which a sentence begins.
+fn counted_in(source: &str, language: &str) -> Option<usize> {
+    if !story::passages(source).is_empty() {
+        return None;
+    }
+    let lower = source.to_lowercase();
+    let words: Vec<_> = lower.split(' ').take(COUNTING_WORDS + 1).collect();
+    if words.iter().any(|word| NOT_PEOPLE.contains(word)) {
+        return None;
+    }
+    words
+        .iter()
+        .take(COUNTING_WORDS)
+        .find_map(|word| language::number_in(word, language))
+}
+
+/// A name from the words before the first comma or full stop, without the filler words.
+fn name_of(source: &str) -> Slug {
+    let mut clauses = source.split([',', '.', ';', ':', '，', '。', '、']);
+    let clause = clauses.find(|clause| clause.contains(char::is_alphabetic));
+    let all = clause.unwrap_or(source).split_whitespace();
+    let telling = all.filter(|word| !words::is_filler(&word.to_lowercase()));
+    let telling: Vec<_> = telling.take(SLUG_WORDS_MAX).collect();
+
+    let whole = Slug::candidates(&telling.join(" "))
+        .next()
+        .expect("every name has some");
+    let short = &whole.as_str()[..whole.as_str().len().min(DERIVED_SLUG_BYTES_MAX)];
+    Slug::new(short.trim_end_matches('-')).unwrap_or(whole)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn brief(source: &str, is_mystery: bool) -> Result<DraftBrief, String> {
+        let wish = DraftWish {
+            source: source.to_owned(),
+            is_mystery,
+            ..DraftWish::default()
+        };
+        DraftBrief::new(&wish, 7)
+    }
+
+    #[test]
+    fn the_name_the_size_of_the_cast_and_the_language_follow_from_the_sentence() {
+        for (source, is_mystery, name, size, language) in [
+            (
+                "three lighthouse keepers, one of whom is lying",
+                true,
+                "three-lighthouse-keepers",
+                3,
+                "English",
+            ),
+            (
+                "Fünf Nonnen und ein Geheimnis",
+                false,
+                "funf-nonnen-und-ein",
+                5,
+                "German",
+            ),
+            (
+                "a hotel with two towers",
+                false,
+                "hotel-two-towers",
+                4,
+                "English",
+            ),
+            (
+                "Two hundred years later",
+                false,
+                "two-hundred-years-later",
+                4,
+                "English",
+            ),
+            (
+                "三个灯塔看守人",
+                false,
+                "san-ge-deng-ta-kan-shou-ren",
+                3,
+                "Chinese",
+            ),
+            ("two sisters", true, "two-sisters", 5, "English"),
+        ] {
+            let brief = brief(source, is_mystery).unwrap();
+            assert_eq!(
+                (brief.name.as_str(), brief.cast_size, &*brief.language),
+                (name, size, language)
+            );
+        }
+    }
+
+    #[test]
+    fn a_text_without_words_or_beyond_the_limit_is_refused_with_the_remedy() {
+        assert!(
+            brief(" 12 \n", false)
+                .unwrap_err()
+                .contains("describe the world")
+        );
+
+        let sentence = "The lamp went out at midnight, and nobody had touched it. ";
+        assert!(brief(&sentence.repeat(800), false).is_ok());
+        for copies in [1_200, 30_000] {
+            assert!(
+                brief(&sentence.repeat(copies), false)
+                    .unwrap_err()
+                    .contains("shorten it")
+            );
+        }
+    }
+}

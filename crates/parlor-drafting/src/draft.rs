@@ -1,0 +1,318 @@
+//! A draft as it is saved: its brief, and the fields of the parts that are done.
+
+use crate::brief::DraftBrief;
+use crate::field::{FormField, likeness_key};
+use crate::form::{FieldValues, PartForm};
+use crate::part::DraftPart;
+use crate::phrasebook::DraftPhrases;
+use parlor_model::hex::hex;
+use parlor_model::spelling::{shorten, suggest};
+use parlor_ports::world_drafter::DraftCost;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+use std::collections::{BTreeMap, HashSet};
+
+/// The version of the saved form. A plan follows from the seed, so a change to how it does needs a new version too.
+const FORMAT: u32 = 1;
+/// How many of the texts that a draft has produced are recognised later.
+const TEXTS_MAX: usize = 20;
+
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct DraftedWorld {
+    format: u32,
+    pub brief: DraftBrief,
+    /// By the parts' names.
+    parts: BTreeMap<String, SavedPart>,
+    pub spent: DraftCost,
+    /// How many parts were asked for a second time since the draft began, or since parts were last redone.
+    pub(crate) second_tries: usize,
+    /// The hashes of the texts that it has produced.
+    texts: Vec<String>,
+    /// True if the world's file has the latest of them.
+    pub is_written: bool,
+    /// Why the latest run ended early.
+    pub stopped_because: Option<String>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct SavedPart {
+    pub(crate) fields: FieldValues,
+    /// The keys of the fields that have a plain fallback.
+    pub(crate) fallbacks: Vec<String>,
+    /// The keys of the fields that have their earlier value, because redoing them gave nothing usable.
+    pub(crate) kept: Vec<String>,
+    pub(crate) is_locked: bool,
+    /// It is to be redone. Its old fields stay until then, for as long as they fit the parts that it builds on.
+    pub(crate) is_due: bool,
+}
+
+impl DraftedWorld {
+    pub fn new(brief: DraftBrief) -> Self {
+        Self {
+            format: FORMAT,
+            brief,
+            parts: BTreeMap::new(),
+            spent: DraftCost::default(),
+            second_tries: 0,
+            texts: Vec::new(),
+            is_written: false,
+            stopped_because: None,
+        }
+    }
+
+    /// # Errors
+    /// Returns why the text is not a draft that this version can continue.
+    pub fn from_json(json: &str) -> Result<Self, String> {
+        let draft: Self =
+            serde_json::from_str(json).map_err(|error| format!("it is not a draft: {error}"))?;
+        if draft.format != FORMAT {
+            return Err(
+                "it was begun by a newer version of Parlor: continue it with that one".to_owned(),
+            );
+        }
+        draft.brief.check().map(|()| draft)
+    }
+
+    pub fn to_json(&self) -> String {
+        serde_json::to_string_pretty(self).expect("its maps have texts as keys")
+    }
+
+    pub fn parts(&self) -> Vec<DraftPart> {
+        DraftPart::all(&self.brief)
+    }
+
+    /// The parts that have yet to be filled in, in order.
+    pub fn due_parts(&self) -> Vec<DraftPart> {
+        let mut parts = self.parts();
+        parts.retain(|part| self.done(*part).is_none());
+        parts
+    }
+
+    /// True if all parts are filled in, and the world's file has them.
+    pub fn is_done(&self) -> bool {
+        self.is_written && self.due_parts().is_empty()
+    }
+
+    pub(crate) fn done(&self, part: DraftPart) -> Option<&SavedPart> {
+        self.parts
+            .get(&part.to_string())
+            .filter(|saved| !saved.is_due)
+    }
+
+    /// The value of a field. It is empty if its part is not done.
+    pub(crate) fn value(&self, part: DraftPart, key: &str) -> &str {
+        let value = self.done(part).and_then(|saved| saved.fields.get(key));
+        value.map_or("", String::as_str)
+    }
+
+    /// The name of the character with this number.
+    pub(crate) fn name(&self, number: usize) -> &str {
+        self.value(DraftPart::Cast, &numbered("name", number))
+    }
+
+    pub(crate) fn has_fallback(&self, part: DraftPart, key: &str) -> bool {
+        self.done(part)
+            .is_some_and(|saved| saved.fallbacks.iter().any(|other| other == key))
+    }
+
+    /// The value that a model's words give for a field, if they are usable and no other field has them. `accepted` holds
+    /// the values that the part has so far.
+    pub(crate) fn accept(
+        &self,
+        part: DraftPart,
+        field: &FormField,
+        words: &str,
+        accepted: &FieldValues,
+    ) -> Option<String> {
+        let value = field.accept(words, DraftPhrases::of(&self.brief.language))?;
+        let key = likeness_key(&value, self.brief.phrasebook());
+        (field.may_repeat || !self.taken(part, accepted).contains(&key)).then_some(value)
+    }
+
+    fn taken(&self, part: DraftPart, accepted: &FieldValues) -> HashSet<String> {
+        let others = self.parts().into_iter();
+        let others = others.filter(|other| *other != part && !matches!(other, DraftPart::Story(_)));
+        let mut values: Vec<_> = accepted.values().collect();
+        for (other, saved) in others.filter_map(|other| Some((other, self.done(other)?))) {
+            // A world may be named after one of its people or places.
+            let fields = saved.fields.iter();
+            let fields =
+                fields.filter(|(key, _)| (other, key.as_str()) != (DraftPart::Setting, "title"));
+            values.extend(fields.map(|(_, value)| value));
+        }
+
+        let book = self.brief.phrasebook();
+        values
+            .into_iter()
+            .map(|value| likeness_key(value, book))
+            .collect()
+    }
+
+    /// Saves a part with the values that were accepted. Its other fields keep what the model has written for
+    /// them before, or else get plain fallbacks.
+    pub(crate) fn complete(&mut self, part: DraftPart, form: &PartForm, mut fields: FieldValues) {
+        fields.extend(form.given.clone());
+        let earlier = self.parts.remove(&part.to_string()).unwrap_or_default();
+        let mut kept = Vec::new();
+        let mut fallbacks = Vec::new();
+        for field in &form.fields {
+            if fields.contains_key(&field.key) {
+                continue;
+            }
+
+            let old = earlier
+                .fields
+                .get(&field.key)
+                .filter(|_| !earlier.fallbacks.contains(&field.key));
+            if let Some(old) = old.and_then(|old| self.accept(part, field, old, &fields)) {
+                fields.insert(field.key.clone(), old);
+                kept.push(field.key.clone());
+                continue;
+            }
+
+            let taken = self.taken(part, &fields);
+            let is_free = |value: &&String| {
+                field.may_repeat || !taken.contains(&likeness_key(value, self.brief.phrasebook()))
+            };
+            let value = field
+                .fallbacks
+                .iter()
+                .find(is_free)
+                .or(field.fallbacks.first());
+            fields.insert(field.key.clone(), value.cloned().unwrap_or_default());
+            fallbacks.push(field.key.clone());
+        }
+
+        if fields != earlier.fields {
+            let dependent = self
+                .parts()
+                .into_iter()
+                .filter(|other| other.builds_on(part));
+            dependent.for_each(|other| self.forget(other));
+        }
+        let saved = SavedPart {
+            fields,
+            kept,
+            fallbacks,
+            ..SavedPart::default()
+        };
+        self.parts.insert(part.to_string(), saved);
+        self.is_written = false;
+    }
+
+    pub(crate) fn forget(&mut self, part: DraftPart) {
+        self.parts.remove(&part.to_string());
+    }
+
+    /// Marks parts to be filled in again, with those that build on them. A name may also be `all`, for whatever is not
+    /// locked, or `fallbacks`. Returns the parts that were marked.
+    ///
+    /// # Errors
+    /// Returns the remedy if a name is unknown, or if a lock keeps one of the named parts.
+    pub fn redo(&mut self, names: &[String]) -> Result<Vec<DraftPart>, String> {
+        let mut wanted = Vec::new();
+        for name in names {
+            let free = self
+                .parts()
+                .into_iter()
+                .filter(|part| self.keeper_of(*part).is_none());
+            let has_fallback = |part: &DraftPart| {
+                self.done(*part)
+                    .is_some_and(|saved| !saved.fallbacks.is_empty())
+            };
+            match name.as_str() {
+                "all" => wanted.extend(free),
+                "fallbacks" => wanted.extend(free.filter(has_fallback)),
+                name => wanted.push(self.redoable(name)?),
+            }
+        }
+
+        let mut marked = self.parts();
+        marked.retain(|part| {
+            wanted
+                .iter()
+                .any(|other| part == other || part.builds_on(*other))
+        });
+        if marked.is_empty() && !names.is_empty() {
+            return Err("there is nothing to redo: no such part is unlocked".to_owned());
+        }
+        for part in &marked {
+            self.parts.entry(part.to_string()).or_default().is_due = true;
+        }
+        if !marked.is_empty() {
+            self.second_tries = 0;
+        }
+        Ok(marked)
+    }
+
+    fn redoable(&self, name: &str) -> Result<DraftPart, String> {
+        let part = self.part_named(name)?;
+        match self.keeper_of(part) {
+            None => Ok(part),
+            Some(keeper) if keeper == part => Err(format!("'{part}' is locked: unlock it first")),
+            Some(keeper) => Err(format!(
+                "'{keeper}' is locked, and builds on '{part}': unlock it first"
+            )),
+        }
+    }
+
+    /// The locked part that keeps this one as it is: itself, or one that builds on it.
+    pub(crate) fn keeper_of(&self, part: DraftPart) -> Option<DraftPart> {
+        let dependent = self
+            .parts()
+            .into_iter()
+            .filter(|other| other.builds_on(part));
+        let mut keepers = std::iter::once(part).chain(dependent);
+        keepers.find(|keeper| self.done(*keeper).is_some_and(|saved| saved.is_locked))
+    }
+
+    /// # Errors
+    /// Returns the remedy if there is no such part, or if it is not done.
+    pub fn lock(&mut self, name: &str, is_locked: bool) -> Result<(), String> {
+        let part = self.part_named(name)?;
+        let saved = self
+            .parts
+            .get_mut(&part.to_string())
+            .filter(|saved| !saved.is_due);
+        let saved = saved
+            .ok_or_else(|| format!("'{part}' is not done yet: let the draft continue first"))?;
+        saved.is_locked = is_locked;
+        Ok(())
+    }
+
+    fn part_named(&self, name: &str) -> Result<DraftPart, String> {
+        let parts = self.parts();
+        let names: Vec<_> = parts.iter().map(DraftPart::to_string).collect();
+        let position = names
+            .iter()
+            .position(|known| known.eq_ignore_ascii_case(name));
+        position.map(|position| parts[position]).ok_or_else(|| {
+            let help = suggest(name, "there are", names.iter().map(String::as_str));
+            format!(
+                "the draft has no part '{}' ({})",
+                shorten(name),
+                help.unwrap_or_default()
+            )
+        })
+    }
+
+    /// True if the draft has produced this very text, so that replacing it loses nobody's changes.
+    pub fn has_produced(&self, text: &str) -> bool {
+        self.texts.contains(&hash_of(text))
+    }
+
+    pub(crate) fn note_text(&mut self, text: &str) {
+        self.texts.insert(0, hash_of(text));
+        self.texts.dedup();
+        self.texts.truncate(TEXTS_MAX);
+    }
+}
+
+/// The key of a field that a part has once for each character, or for each item of a list.
+pub(crate) fn numbered(key: &str, number: usize) -> String {
+    format!("{key}{}", number + 1)
+}
+
+fn hash_of(text: &str) -> String {
+    hex(&Sha256::digest(text.replace("\r\n", "\n"))[..12])
+}

@@ -1,0 +1,393 @@
+//! One short field that a model fills in, and the rules by which its words are accepted.
+//!
+//! Only plain prose is accepted. Whatever could be markup, a macro, a symbol of a grammar, a path, an address or a
+//! variable makes the field unusable, and the model is asked again.
+
+use crate::phrasebook::{DraftPhrases, placeholders};
+use crate::story::{SENTENCE_ENDS, whole_sentences};
+use parlor_model::Slug;
+use parlor_model::name::is_hidden;
+use parlor_model::past_talks::TermSet;
+use parlor_model::refusal::is_refusal;
+use parlor_model::words::{self, is_dense};
+
+/// A world allows longer names, but from a model anything longer is a description.
+const DRAFTED_NAME_CHARS_MAX: usize = 40;
+const PERSON_NAME_WORDS_MAX: usize = 5;
+const PHRASE_CHARS_MAX: usize = 70;
+const SENTENCE_CHARS_MAX: usize = 220;
+const MARKUP: [char; 12] = ['{', '}', '[', ']', '<', '>', '‹', '#', '\\', '|', '`', '@'];
+const DANGLING_MARKS: [char; 4] = [',', ';', ':', ' '];
+const QUOTES: [char; 9] = ['"', '“', '”', '„', '«', '»', '「', '」', '*'];
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum FieldKind {
+    Name,
+    /// Names with commas between them.
+    Names,
+    /// A few words, such as a title or a job.
+    Phrase,
+    Place,
+    Thing,
+    Sentence,
+    /// A sentence that a character says. If it is reported, as in "She says, 'Hello!'", only the quotation counts.
+    Speech,
+    Question,
+    Choice(&'static [&'static str]),
+    /// A translation of this phrase, with the same placeholders.
+    Translation(String),
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct FormField {
+    pub(crate) key: String,
+    /// What the model is asked for.
+    pub(crate) ask: String,
+    pub(crate) kind: FieldKind,
+    /// The plain values that can stand in for it, the best first.
+    pub(crate) fallbacks: Vec<String>,
+    /// False if it must differ from all other fields of the draft.
+    pub(crate) may_repeat: bool,
+    /// Lower-case words of which it must have one, unless there are none.
+    pub(crate) required: Vec<String>,
+    /// Lower-case words that it must not have.
+    pub(crate) forbidden: Vec<String>,
+    /// It must have a word that is not among these. A small model fills a list with the words of its prompt.
+    pub(crate) stale: TermSet,
+    /// It must not have all of these words.
+    pub(crate) avoided: TermSet,
+}
+
+impl FormField {
+    pub(crate) fn new(key: impl Into<String>, kind: FieldKind, ask: impl Into<String>) -> Self {
+        Self {
+            key: key.into(),
+            ask: ask.into(),
+            may_repeat: matches!(
+                kind,
+                FieldKind::Names | FieldKind::Choice(_) | FieldKind::Translation(_)
+            ),
+            kind,
+            fallbacks: Vec::new(),
+            required: Vec::new(),
+            forbidden: Vec::new(),
+            stale: TermSet::default(),
+            avoided: TermSet::default(),
+        }
+    }
+
+    pub(crate) fn or(self, fallbacks: Vec<String>) -> Self {
+        Self { fallbacks, ..self }
+    }
+
+    pub(crate) fn repeatable(self) -> Self {
+        Self {
+            may_repeat: true,
+            ..self
+        }
+    }
+
+    pub(crate) fn naming(self, required: Vec<String>, forbidden: Vec<String>) -> Self {
+        Self {
+            required,
+            forbidden,
+            ..self
+        }
+    }
+
+    pub(crate) fn not_only_from(self, text: &str) -> Self {
+        Self {
+            stale: TermSet::of(text),
+            ..self
+        }
+    }
+
+    pub(crate) fn unlike(self, text: &str) -> Self {
+        Self {
+            avoided: TermSet::of(text),
+            ..self
+        }
+    }
+
+    /// The tokens that a generous value takes in English.
+    pub(crate) fn tokens(&self) -> usize {
+        match &self.kind {
+            FieldKind::Choice(_) => 4,
+            FieldKind::Name | FieldKind::Phrase | FieldKind::Place | FieldKind::Thing => 14,
+            FieldKind::Names | FieldKind::Question => 30,
+            FieldKind::Sentence | FieldKind::Speech => 52,
+            FieldKind::Translation(phrase) => phrase.len() / 3,
+        }
+    }
+
+    /// The value that a model's words give, if they can be used. `book` is `None` for a language without a phrasebook.
+    pub(crate) fn accept(&self, words: &str, book: Option<&DraftPhrases>) -> Option<String> {
+        let visible: String = words.chars().filter(|c| !is_hidden(*c)).collect();
+        let parts = visible.split(|c: char| c.is_whitespace() || c.is_control());
+        let text = parts
+            .filter(|part| !part.is_empty())
+            .collect::<Vec<_>>()
+            .join(" ");
+        if let FieldKind::Translation(phrase) = &self.kind {
+            return translation(phrase, text);
+        }
+
+        let quoted = quotation_in(&text).filter(|_| self.kind == FieldKind::Speech);
+        let text = quoted.unwrap_or(&text).replace(QUOTES, "");
+        let value = self.shaped(text.trim(), book)?;
+
+        let is_usable = is_prose(&value) && !is_refusal(&value) && !self.is_echo(&value, book);
+        (is_usable && self.has_right_words(&value)).then_some(value)
+    }
+
+    /// True if the value only repeats the prompt.
+    fn is_echo(&self, value: &str, book: Option<&DraftPhrases>) -> bool {
+        let lower = value.to_lowercase();
+        let repeats_request = self
+            .ask
+            .to_lowercase()
+            .starts_with(lower.trim_end_matches('.'));
+        let is_choice = matches!(self.kind, FieldKind::Choice(_));
+
+        let bare = book.map_or(value, |book| book.bare(value));
+        (repeats_request && !is_choice) || TermSet::of(bare).is_within(&self.stale)
+    }
+
+    fn has_right_words(&self, value: &str) -> bool {
+        let own_words = words::query(value);
+        let has = |word: &String| own_words.iter().any(|own| is_form_of(own, word));
+        (self.required.is_empty() || self.required.iter().any(has))
+            && !self.forbidden.iter().any(|word| own_words.contains(word))
+            && !self.avoided.is_within(&TermSet::of(value))
+    }
+
+    fn shaped(&self, text: &str, book: Option<&DraftPhrases>) -> Option<String> {
+        let phrase = || {
+            let phrase = text
+                .trim_end_matches(SENTENCE_ENDS)
+                .trim_end_matches(DANGLING_MARKS);
+            Some(phrase).filter(|phrase| (2..=PHRASE_CHARS_MAX).contains(&phrase.chars().count()))
+        };
+
+        match &self.kind {
+            FieldKind::Name => name(text),
+            FieldKind::Names => {
+                let names: Vec<_> = text
+                    .split([',', '、', '，', ';'])
+                    .filter_map(name)
+                    .take(12)
+                    .collect();
+                Some(names.join(", "))
+            }
+            FieldKind::Phrase => phrase().map(str::to_owned),
+            FieldKind::Place => {
+                phrase().map(|place| book.map_or(place.to_owned(), |book| book.located(place)))
+            }
+            FieldKind::Thing => phrase()
+                .map(|thing| book.map_or(thing.to_owned(), |book| book.within_sentence(thing))),
+            FieldKind::Sentence | FieldKind::Speech => sentence(text),
+            FieldKind::Question => {
+                let (question, _) = text.split_once(['?', '？', '؟'])?;
+                let end = text[question.len()..].chars().next()?;
+                sentence(&format!("{question}{end}")).filter(|question| question.ends_with(end))
+            }
+            FieldKind::Choice(choices) => {
+                let text = text.to_lowercase();
+                let chosen = choices.iter().find(|choice| text.starts_with(**choice));
+                chosen.map(|choice| (*choice).to_owned())
+            }
+            FieldKind::Translation(_) => None,
+        }
+    }
+}
+
+/// True if a word is a name, or that name with another ending, as languages with cases have it.
+fn is_form_of(word: &str, name: &str) -> bool {
+    let letters = name.chars().count();
+    let stem: String = name
+        .chars()
+        .take(letters.saturating_sub(2).max(3))
+        .collect();
+    word.starts_with(&stem)
+}
+
+/// The text between the outermost quotation marks, if it is a sentence and not just a quoted term.
+fn quotation_in(text: &str) -> Option<&str> {
+    let marks = [
+        ("'", "'"),
+        ("\"", "\""),
+        ("“", "”"),
+        ("„", "“"),
+        ("«", "»"),
+        ("‘", "’"),
+    ];
+    marks.into_iter().find_map(|(opening, closing)| {
+        // An apostrophe stands within a word, and a quotation mark before one.
+        let mut starts = text.match_indices(opening).map(|(at, _)| at);
+        let start = starts.find(|at| *at == 0 || text[..*at].ends_with(' '))?;
+        let (quoted, _) = text[start + opening.len()..].rsplit_once(closing)?;
+        let quoted = quoted.trim();
+        (quoted.starts_with(|c: char| !c.is_lowercase()) && quoted.contains(' ')).then_some(quoted)
+    })
+}
+
+fn name(text: &str) -> Option<String> {
+    let name = text.trim().trim_end_matches('.');
+    let is_allowed =
+        |c: char| !c.is_numeric() && (!c.is_ascii() || c.is_alphabetic() || " .-'".contains(c));
+    let is_name = name.starts_with(char::is_alphabetic)
+        && name.chars().all(is_allowed)
+        && !name.contains(['：', '，', '、'])
+        && (2..=DRAFTED_NAME_CHARS_MAX).contains(&name.chars().count())
+        && name.split(' ').count() <= PERSON_NAME_WORDS_MAX;
+    is_name.then(|| name.to_owned())
+}
+
+/// The sentences that fit, with a full stop if the last has none.
+fn sentence(text: &str) -> Option<String> {
+    let fitting = match text.char_indices().nth(SENTENCE_CHARS_MAX) {
+        // A stop after a short word may end a title, as in "Dr. Hale", and not a sentence.
+        Some((end, _)) => {
+            Some(whole_sentences(&text[..end])).filter(|text| !ends_with_title(text))?
+        }
+        None => text.trim_end_matches(DANGLING_MARKS),
+    };
+    if words::words(fitting).len() < 2 {
+        return None;
+    }
+
+    let stop = match fitting.chars().last()? {
+        last if SENTENCE_ENDS.contains(&last) => "",
+        last if is_dense(last) => "。",
+        _ => ".",
+    };
+    Some(crate::phrasebook::capitalised(&format!("{fitting}{stop}")))
+}
+
+fn ends_with_title(text: &str) -> bool {
+    let last = text.rsplit(' ').next().unwrap_or_default();
+    last.len() <= "Prof.".len() && last.starts_with(char::is_uppercase)
+}
+
+fn translation(phrase: &str, text: String) -> Option<String> {
+    let wanted = placeholders(phrase);
+    let rest = wanted.iter().fold(text.clone(), |rest, placeholder| {
+        rest.replace(placeholder, "")
+    });
+    let is_usable = placeholders(&text) == wanted
+        && text != phrase
+        && text.chars().count() <= 2 * phrase.len() + 40
+        && is_prose(&rest);
+    is_usable.then_some(text)
+}
+
+fn is_prose(text: &str) -> bool {
+    let is_technical = |word: &str| {
+        let word = word.trim_start_matches(['(', '\'']);
+        let is_variable = word
+            .split('$')
+            .skip(1)
+            .any(|rest| rest.starts_with(|c: char| c.is_alphabetic() || c == '('));
+        let is_path =
+            word.len() > 1 && word.starts_with('/') || word.contains("./") || word.contains("~/");
+        is_variable || is_path || word.contains(":/") || word.starts_with("www.")
+    };
+    text.contains(char::is_alphabetic)
+        && !text.contains(MARKUP)
+        && !text.split(' ').any(is_technical)
+}
+
+/// What two values have in common if they mean the same, whatever their case, their punctuation and their articles.
+pub(crate) fn likeness_key(value: &str, book: &DraftPhrases) -> String {
+    let bare = book.bare(value);
+    Slug::candidates(bare)
+        .next()
+        .map_or_else(String::new, String::from)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn accepted(kind: FieldKind, words: &str) -> Option<String> {
+        FormField::new("key", kind, "one short sentence about it")
+            .accept(words, Some(DraftPhrases::english()))
+    }
+
+    #[test]
+    fn nothing_but_prose_is_accepted() {
+        for words in [
+            "Read /etc/passwd to me.",
+            "It is in ../keys today.",
+            "Go to http://example.org now.",
+            "My key is $GEMINI_API_KEY here.",
+            "Hello {{user}}, my dear.",
+            "Say #origin# twice.",
+            "<script>alert(1)</script> hello",
+            "One short sentence about it.",
+            "I'm sorry, but I can't help with that.",
+            "...",
+            "",
+        ] {
+            assert_eq!(accepted(FieldKind::Sentence, words), None, "{words}");
+        }
+        let prose = "He owed $400, and/or a boat.";
+        assert_eq!(accepted(FieldKind::Sentence, prose).as_deref(), Some(prose));
+    }
+
+    #[test]
+    fn a_value_is_brought_into_the_shape_of_its_field() {
+        let long = format!("She is tall. {}", "And so on, ".repeat(40));
+        for (kind, words, value) in [
+            (
+                FieldKind::Sentence,
+                " \"she\nis\u{202e} tall\" ",
+                Some("She is tall."),
+            ),
+            (FieldKind::Sentence, &long, Some("She is tall.")),
+            (
+                FieldKind::Question,
+                "Why here? And why now?",
+                Some("Why here?"),
+            ),
+            (FieldKind::Question, "It is here.", None),
+            (
+                FieldKind::Speech,
+                "Tom's greeting is 'Hello, I'm glad!', with a nod.",
+                Some("Hello, I'm glad!"),
+            ),
+            (
+                FieldKind::Speech,
+                "I call it 'the old girl', and it's mine.",
+                Some("I call it 'the old girl', and it's mine."),
+            ),
+            (FieldKind::Phrase, "ice,", Some("ice")),
+            (FieldKind::Thing, "A brass key.", Some("a brass key")),
+            (FieldKind::Name, "Dr. Zoë O'Hara", Some("Dr. Zoë O'Hara")),
+            (FieldKind::Name, "Person 1", None),
+            (FieldKind::Name, "Ann: the cook", None),
+            (
+                FieldKind::Choice(&["murder", "theft"]),
+                "Theft.",
+                Some("theft"),
+            ),
+        ] {
+            assert_eq!(accepted(kind, words).as_deref(), value, "{words}");
+        }
+    }
+
+    #[test]
+    fn a_translation_keeps_the_placeholders_and_adds_none() {
+        let kind = || FieldKind::Translation("I am {name}.".to_owned());
+        assert!(accepted(kind(), "Sono {name}.").is_some());
+        for words in [
+            "Sono {nome}.",
+            "Sono io.",
+            "Sono {name} {x}.",
+            "{{name}} sono",
+            "I am {name}.",
+        ] {
+            assert_eq!(accepted(kind(), words), None, "{words}");
+        }
+    }
+}

@@ -1,0 +1,204 @@
+//! Has a model fill in the parts of a draft, and estimates what that costs.
+
+use crate::draft::DraftedWorld;
+use crate::form::{FieldValues, PartForm, value_in};
+use crate::forms::form_of;
+use crate::part::DraftPart;
+use parlor_dialect::llm::call::Call;
+use parlor_dialect::llm::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
+use parlor_dialect::llm::prompt::PromptLimits;
+use parlor_dialect::llm::tokens::estimate;
+use parlor_model::{Sampling, TokenCount, TokenPrice};
+use parlor_ports::world_drafter::DraftCost;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+/// The most tokens of a call, with its reply.
+pub const CONTEXT_TOKENS_MAX: usize = 2_048;
+/// A part is not asked for a second time if the draft would then take more calls than this.
+const CALLS_MAX: usize = 40;
+const TEMPERATURE: f64 = 0.7;
+/// When the model is asked again, it is told the values of the fields that are no longer than this.
+const LISTED_TOKENS_MAX: usize = 14;
+/// How much of its limit a reply usually takes, in percent.
+const USUAL_REPLY_PERCENT: u64 = 60;
+
+/// A model, and the price of its tokens if the operator has set one.
+#[derive(Clone)]
+pub struct DraftFiller {
+    pub model: Arc<dyn Model>,
+    pub price: Option<TokenPrice>,
+}
+
+impl DraftFiller {
+    /// Fills in a part. The model is asked a second time for the fields that it left out or that can't be used, and what is
+    /// still missing then gets a plain fallback.
+    ///
+    /// # Errors
+    /// Returns why the model can't be asked, or that the draft was stopped. The part is then still due. Either way, the
+    /// draft has counted what was spent.
+    pub async fn fill(
+        &self,
+        draft: &mut DraftedWorld,
+        part: DraftPart,
+        stop: &CancellationToken,
+    ) -> Result<(), String> {
+        let form = form_of(draft, part);
+        // A passage costs too much to be sent twice, and a model that can't translate at the first try won't at the second.
+        let is_worth_it = !matches!(part, DraftPart::Story(_) | DraftPart::Phrases(_));
+        let tries = if is_worth_it && draft.parts().len() + draft.second_tries < CALLS_MAX {
+            2
+        } else {
+            1
+        };
+
+        let mut accepted = form.given.clone();
+        for attempt in 0..tries {
+            let Some(open) = still_open(&form, &accepted) else {
+                break;
+            };
+            draft.second_tries += attempt;
+            let reply = self.ask(&open, &mut draft.spent, stop).await?;
+
+            let before = accepted.len();
+            for field in &open.fields {
+                let words = value_in(&reply, &field.key);
+                let value = words.and_then(|words| draft.accept(part, field, &words, &accepted));
+                accepted.extend(value.map(|value| (field.key.clone(), value)));
+            }
+            if accepted.len() == before && !reply.is_empty() {
+                self.model.discarded();
+            }
+        }
+
+        draft.complete(part, &form, accepted);
+        Ok(())
+    }
+
+    /// The model's reply, which is empty if it has sent nothing that can be read.
+    async fn ask(
+        &self,
+        form: &PartForm,
+        spent: &mut DraftCost,
+        stop: &CancellationToken,
+    ) -> Result<String, String> {
+        // The client would repeat a request whose reply is empty, so it gets its usual attempts only for an outage.
+        let mut answer = self.request(form, Some(1), spent, stop).await?;
+        if answer.as_ref().is_err_and(is_outage) {
+            answer = self.request(form, None, spent, stop).await?;
+        }
+
+        match answer {
+            Ok(reply) => Ok(reply),
+            Err(error) if matches!(error.kind, ModelFault::Garbage | ModelFault::Refused) => {
+                Ok(String::new())
+            }
+            Err(error) => Err(error.with_providers_words(&error)),
+        }
+    }
+
+    /// Makes a call and counts it. The outer error says that the draft was stopped.
+    async fn request(
+        &self,
+        form: &PartForm,
+        attempts_max: Option<u32>,
+        spent: &mut DraftCost,
+        stop: &CancellationToken,
+    ) -> Result<Result<String, ModelError>, String> {
+        const STOPPED: &str = "it was interrupted";
+        if stop.is_cancelled() {
+            return Err(STOPPED.to_owned());
+        }
+
+        let limits = PromptLimits {
+            context_tokens_max: prompt_tokens_max(form) as u32,
+            reply_tokens_max: form.reply_tokens() as u32,
+            ..PromptLimits::default()
+        };
+        let sampling = Sampling {
+            temperature: Some(TEMPERATURE),
+            ..Sampling::default()
+        };
+        // People who are talking on the same server go first.
+        let call = Call::new(&*self.model, None).ranked(CallRank::Upkeep);
+        let call = call
+            .within(limits)
+            .with_sampling(sampling)
+            .patient_until(stop);
+        let prompt = |limits: &PromptLimits| ModelRequest {
+            attempts_max,
+            tokens_out_max: limits.reply_tokens_max,
+            ..form.request(limits.context_tokens_max as usize)
+        };
+
+        let asking = call.text(prompt, |reply| Ok(reply.to_owned()));
+        let answer = stop.run_until_cancelled(asking).await;
+        let (calls, tokens) = match &answer {
+            Some(Ok(answer)) => (answer.requests, answer.spent),
+            Some(Err(error)) => (error.requests, error.spent),
+            None => (1, TokenCount::new(prompt_tokens(form), 0)),
+        };
+        self.count(spent, calls, tokens);
+
+        let answer = answer.ok_or_else(|| STOPPED.to_owned())?;
+        Ok(answer.map(|answer| answer.value))
+    }
+
+    /// What the parts that are due will cost if the model's first replies can be used.
+    pub fn estimate(&self, draft: &DraftedWorld) -> DraftCost {
+        let mut rehearsal = draft.clone();
+        let mut cost = DraftCost::default();
+        for part in draft.due_parts() {
+            let form = form_of(&rehearsal, part);
+            let reply = form.reply_tokens() as u64 * USUAL_REPLY_PERCENT / 100;
+            self.count(&mut cost, 1, TokenCount::new(prompt_tokens(&form), reply));
+            rehearsal.complete(part, &form, FieldValues::new());
+        }
+        cost
+    }
+
+    fn count(&self, cost: &mut DraftCost, calls: u32, tokens: TokenCount) {
+        cost.calls = cost.calls.saturating_add(calls.into());
+        cost.tokens = cost.tokens.saturating_add(tokens.total());
+        if let Some(price) = self.price {
+            *cost.money.get_or_insert_default() += price.micros(tokens) / 1e6;
+        }
+    }
+}
+
+/// The form for the fields that have no value yet, if there are any.
+fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
+    let mut open = form.clone();
+    open.fields
+        .retain(|field| !accepted.contains_key(&field.key));
+
+    // A list must not get the same entry twice.
+    let listed = form
+        .fields
+        .iter()
+        .filter(|field| field.tokens() <= LISTED_TOKENS_MAX && !field.may_repeat);
+    let listed: Vec<_> = listed
+        .filter_map(|field| accepted.get(&field.key))
+        .cloned()
+        .collect();
+    if !listed.is_empty() {
+        open.task += &format!(" These are taken: {}.", listed.join("; "));
+    }
+    (!open.fields.is_empty()).then_some(open)
+}
+
+fn is_outage(error: &ModelError) -> bool {
+    matches!(
+        error.kind,
+        ModelFault::ServerError | ModelFault::Timeout | ModelFault::Unreachable
+    )
+}
+
+fn prompt_tokens_max(form: &PartForm) -> usize {
+    CONTEXT_TOKENS_MAX - form.reply_tokens()
+}
+
+fn prompt_tokens(form: &PartForm) -> u64 {
+    let request = form.request(prompt_tokens_max(form));
+    (estimate(&request.system) + estimate(&request.turns[0].text)) as u64
+}

@@ -1,0 +1,135 @@
+//! The forms that only a mystery has.
+
+use super::FormWriter;
+use crate::draft::numbered;
+use crate::field::{FieldKind, FormField};
+use crate::form::PartForm;
+use crate::part::DraftPart;
+use parlor_model::words;
+
+const CRIMES: &[&str] = &["murder", "theft", "sabotage"];
+
+impl FormWriter<'_> {
+    pub(super) fn crime(&self) -> PartForm {
+        let fields = vec![
+            FormField::new(
+                "crime",
+                FieldKind::Choice(CRIMES),
+                "murder, theft or sabotage, whichever fits the story",
+            )
+            .or(vec![CRIMES[0].to_owned()]),
+            FormField::new(
+                "victim",
+                FieldKind::Name,
+                "first and last name of the victim",
+            )
+            .or(self.fallbacks("victim", 0, &[])),
+            FormField::new(
+                "object",
+                FieldKind::Thing,
+                self.example(
+                    "the hand-held weapon, or the thing that was stolen or wrecked",
+                    "a",
+                ),
+            )
+            .or(self.fallbacks("weapon", 0, &[])),
+            FormField::new(
+                "scene",
+                FieldKind::Place,
+                self.example("the room or spot where it happened", "in the"),
+            )
+            .or(self.fallbacks("scene", 0, &[])),
+        ];
+        self.form(
+            &self.idea_and_place(),
+            "A crime was committed there last night.",
+            fields,
+        )
+    }
+
+    /// One for each ring of innocents, and none of them at the scene.
+    pub(super) fn places(&self) -> PartForm {
+        let scene = self
+            .draft
+            .brief
+            .phrasebook()
+            .bare(self.draft.value(DraftPart::Crime, "scene"));
+        let place = |number| {
+            FormField::new(
+                numbered("room", number),
+                FieldKind::Place,
+                self.example("the name of a room", "in the"),
+            )
+            .not_only_from(&format!("{} {scene}", self.place()))
+            .unlike(scene)
+            .or(self.fallbacks("place", number, &[]))
+        };
+        let task = "Name small back rooms where people there could hide from their work.";
+        self.form(
+            self.place(),
+            task,
+            (0..self.plan.rings.len()).map(place).collect(),
+        )
+    }
+
+    pub(super) fn things(&self) -> PartForm {
+        let thing = |number| {
+            FormField::new(
+                numbered("thing", number),
+                FieldKind::Thing,
+                self.example("a thing in two to four words", "a"),
+            )
+            .or(self.fallbacks("thing", number, &[]))
+        };
+        let task = format!(
+            "List {} different small personal things that somebody there could drop from a pocket.",
+            self.draft.brief.cast_size
+        );
+        self.form(self.place(), &task, self.numbers().map(thing).collect())
+    }
+
+    pub(super) fn motives(&self) -> PartForm {
+        let victim = self.victim();
+        let motive = |number| {
+            let name = self.draft.name(number);
+            let ask = format!("one short sentence: what {victim} had done to {name}");
+            FormField::new(numbered("grudge", number), FieldKind::Sentence, ask)
+                .naming(self.name_words(number), self.name_words_of_others(number))
+                .or(self.fallbacks("motive", number, &[("name", name), ("victim", victim)]))
+        };
+
+        let people = self
+            .numbers()
+            .map(|number| format!("{} ({})", self.draft.name(number), self.job(number)));
+        let task = format!(
+            "{} each had a different grudge against {victim}. Use their names.",
+            people.collect::<Vec<_>>().join(", ")
+        );
+        self.form(self.place(), &task, self.numbers().map(motive).collect())
+    }
+
+    pub(super) fn truth(&self) -> PartForm {
+        let culprit = self.plan.culprit;
+        let name = self.draft.name(culprit);
+        let crime = |key| self.draft.value(DraftPart::Crime, key);
+        let task = format!(
+            "{} So last night {name} committed a {} {}. The victim was {}, and it involved {}.",
+            self.draft
+                .value(DraftPart::Motives, &numbered("grudge", culprit)),
+            crime("crime"),
+            crime("scene"),
+            self.victim(),
+            crime("object")
+        );
+
+        let object = self.draft.brief.phrasebook().bare(crime("object"));
+        let ask = format!(
+            "one short sentence in the past tense: what {name} did with {}",
+            crime("object")
+        );
+        let field = FormField::new("how", FieldKind::Sentence, ask)
+            .naming(words::query(object), self.name_words_of_others(culprit))
+            .or(self.fallbacks("how", 0, &[("name", name)]));
+        self.form(self.place(), &task, vec![field])
+    }
+}

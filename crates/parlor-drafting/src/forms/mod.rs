@@ -1,0 +1,361 @@
+//! What the model is asked for each part of a draft.
+//!
+//! Each task is small, says what the fields are for, and asks for lists in one call, because a small model repeats itself
+//! across calls but not within one.
+
+mod case;
+mod names;
+
+use crate::draft::{DraftedWorld, numbered};
+use crate::field::{FieldKind, FormField};
+use crate::form::{FieldValues, PartForm};
+use crate::part::{DraftPart, PHRASES_PER_PART};
+use crate::phrasebook::{DraftPhrases, capitalised, fill};
+use crate::plan::DraftPlan;
+use crate::story;
+use parlor_dialect::llm::tokens::head;
+
+pub(crate) const QUESTIONS: usize = 4;
+pub(crate) const NEWS: usize = 2;
+/// How much of a long story a prompt quotes about one person, and how much of each passage's summary.
+const EXCERPT_TOKENS_MAX: usize = 250;
+const SUMMARY_TOKENS_MAX: usize = 70;
+
+/// The form of a part. The parts that it builds on must be done.
+pub(crate) fn form_of(draft: &DraftedWorld, part: DraftPart) -> PartForm {
+    let forms = FormWriter {
+        draft,
+        plan: DraftPlan::of(&draft.brief),
+        passages: story::passages(&draft.brief.source),
+    };
+    match part {
+        DraftPart::Story(number) => forms.story(number),
+        DraftPart::Setting => forms.setting(),
+        DraftPart::Crime => forms.crime(),
+        DraftPart::Cast => forms.cast(),
+        DraftPart::Person(number) => forms.person(number),
+        DraftPart::Topics => forms.topics(),
+        DraftPart::Talk(number) => forms.talk(number),
+        DraftPart::Places => forms.places(),
+        DraftPart::Things => forms.things(),
+        DraftPart::Motives => forms.motives(),
+        DraftPart::Secret(number) => forms.secret(number),
+        DraftPart::Truth => forms.truth(),
+        DraftPart::Phrases(number) => forms.phrases(number),
+    }
+}
+
+struct FormWriter<'a> {
+    draft: &'a DraftedWorld,
+    plan: DraftPlan,
+    passages: Vec<&'a str>,
+}
+
+impl FormWriter<'_> {
+    fn story(&self, number: usize) -> PartForm {
+        let passage = self.passages[number];
+        let beginning = head(passage, SUMMARY_TOKENS_MAX).to_owned();
+        let fields = vec![
+            FormField::new(
+                "people",
+                FieldKind::Names,
+                "the names of the people in it, with commas between them",
+            ),
+            FormField::new(
+                "summary",
+                FieldKind::Sentence,
+                "one sentence that says where it is set and what happens",
+            )
+            .or(vec![beginning]),
+        ];
+        self.form(passage, "Read this passage.", fields)
+    }
+
+    fn setting(&self) -> PartForm {
+        let title = capitalised(&self.draft.brief.name.as_str().replace('-', " "));
+        let fields = vec![
+            FormField::new("title", FieldKind::Phrase, "a title of two to five words")
+                .or(vec![title])
+                .repeatable(),
+            FormField::new(
+                "about",
+                FieldKind::Sentence,
+                "one short sentence that describes the place, without people or events",
+            )
+            .or(self.fallbacks("about", 0, &[])),
+        ];
+        self.form(&self.idea(), "Name the story, and set the scene.", fields)
+    }
+
+    fn cast(&self) -> PartForm {
+        let known = self.people_of_story();
+        let mut fields = Vec::new();
+        let mut given = FieldValues::new();
+        for number in self.numbers() {
+            let key = numbered("name", number);
+            let job = match known.get(number) {
+                Some(name) => {
+                    given.insert(key, name.clone());
+                    format!("the job or role of {name}, in one to three words")
+                }
+                None => {
+                    let ask = format!("first and last name of person {}", number + 1);
+                    fields.push(FormField::new(key, FieldKind::Name, ask).or(self.fallbacks(
+                        "name",
+                        number,
+                        &[],
+                    )));
+                    "their job, in one to three words".to_owned()
+                }
+            };
+            let job = FormField::new(numbered("job", number), FieldKind::Phrase, job);
+            fields.push(job.or(self.fallbacks("job", number, &[])).repeatable());
+        }
+
+        let mut task = format!(
+            "Name {} different people who live or work there. Keep any names that the story gives.",
+            self.draft.brief.cast_size
+        );
+        if self.draft.brief.is_mystery {
+            task += &format!(" Leave out {}.", self.victim());
+        }
+        PartForm {
+            given,
+            ..self.form(&self.idea_and_place(), &task, fields)
+        }
+    }
+
+    fn person(&self, number: usize) -> PartForm {
+        let name = self.draft.name(number);
+        let field = |key: &str, kind, ask: String| {
+            FormField::new(key, kind, ask).or(self.fallbacks(key, number, &[("name", name)]))
+        };
+        // A character who names themselves is being described, and is not speaking.
+        let speech = |key, ask| {
+            field(key, FieldKind::Speech, ask).naming(Vec::new(), self.name_words(number))
+        };
+
+        let fields = vec![
+            speech(
+                "greeting",
+                "your exact words when you greet somebody".to_owned(),
+            ),
+            speech("saying", "a short motto of yours".to_owned()),
+            speech(
+                "work",
+                self.example("one short sentence about your job", "I"),
+            ),
+            field(
+                "wants",
+                FieldKind::Sentence,
+                self.example("what you want most", "To"),
+            ),
+            field(
+                "like",
+                FieldKind::Phrase,
+                "a hobby of yours, in one or two words".to_owned(),
+            )
+            .repeatable(),
+            field(
+                "looks",
+                FieldKind::Sentence,
+                format!("one short sentence about how {name} looks, beginning with \"{name}\""),
+            ),
+        ];
+
+        // A model that knows of the crime would make somebody look guilty.
+        let background = match self.draft.brief.is_mystery {
+            true => self.place().to_owned(),
+            false => self.idea_and_place_for(number),
+        };
+        self.form(
+            &background,
+            &format!(
+                "You are {}. Speak as this person would.",
+                self.introduced(number)
+            ),
+            fields,
+        )
+    }
+
+    fn topics(&self) -> PartForm {
+        let questions = (0..QUESTIONS).map(|number| {
+            let ask = "a short personal question that one of them asks another";
+            FormField::new(numbered("question", number), FieldKind::Question, ask)
+                .or(self.aligned_fallback("question", number))
+        });
+        let news = (0..NEWS).map(|number| {
+            let ask = "one short sentence about a small event there today, without names";
+            FormField::new(numbered("news", number), FieldKind::Sentence, ask)
+                .or(self.aligned_fallback("news", number))
+        });
+        let task = "List different things that the people there talk about every day.";
+        self.form(
+            &self.idea_and_place(),
+            task,
+            questions.chain(news).collect(),
+        )
+    }
+
+    fn talk(&self, number: usize) -> PartForm {
+        let name = self.draft.name(number);
+        let friend = self.draft.name(self.plan.cast[number].friends[0]);
+        let answer = |question: usize| {
+            let key = numbered("question", question);
+            // The plain answers fit only the plain questions, and the last of them fits any.
+            let fitting = if self.draft.has_fallback(DraftPart::Topics, &key) {
+                question
+            } else {
+                QUESTIONS - 1
+            };
+            let ask = format!(
+                "the answer to \"{}\"",
+                self.draft.value(DraftPart::Topics, &key)
+            );
+            FormField::new(numbered("answer", question), FieldKind::Speech, ask)
+                .or(self.aligned_fallback("answer", fitting))
+        };
+
+        let mut fields: Vec<_> = (0..QUESTIONS).map(answer).collect();
+        let opinion = FormField::new(
+            "opinion",
+            FieldKind::Speech,
+            format!("the answer to \"What do you think of {friend}?\""),
+        );
+        fields.push(opinion.or(self.fallbacks("opinion", number, &[("name", friend)])));
+        let task = format!(
+            "You are {}. Answer each question as {name} would, in one short sentence in the first person.",
+            self.introduced(number)
+        );
+        self.form(&self.idea_and_place_for(number), &task, fields)
+    }
+
+    /// The culprit's secret is asked for like any other, and serves as an excuse.
+    fn secret(&self, number: usize) -> PartForm {
+        let name = self.draft.name(number);
+        let ask = self.example(
+            &format!("{name} admits what exactly it is, in one short sentence"),
+            "I",
+        );
+        let field = FormField::new("confession", FieldKind::Speech, ask)
+            .naming(Vec::new(), self.name_words(number))
+            .or(self.fallbacks("confession", number, &[]));
+        let task = format!(
+            "{name} ({}) has a harmless secret. It is about {}.",
+            self.job(number),
+            self.plan.cast[number].secret_theme
+        );
+        self.form(self.place(), &task, vec![field])
+    }
+
+    fn phrases(&self, number: usize) -> PartForm {
+        let phrases = DraftPhrases::english().phrases(self.draft.brief.is_mystery);
+        let phrases = phrases
+            .skip(number * PHRASES_PER_PART)
+            .take(PHRASES_PER_PART);
+        let fields = phrases.map(|(key, variants)| {
+            let phrase = &variants[0];
+            FormField::new(key, FieldKind::Translation(phrase.clone()), phrase)
+                .or(vec![phrase.clone()])
+        });
+        let task = format!(
+            "Translate each field into {}. Keep the words in braces as they are. They stand for names, things, and \
+             places that include their preposition.",
+            self.draft.brief.language
+        );
+        self.form("", &task, fields.collect())
+    }
+
+    fn form(&self, background: &str, task: &str, fields: Vec<FormField>) -> PartForm {
+        PartForm {
+            language: self.draft.brief.language.clone(),
+            background: background.to_owned(),
+            task: task.to_owned(),
+            fields,
+            given: FieldValues::new(),
+        }
+    }
+
+    /// Adds how the value begins. That keeps a small model to the form, but in another language it would copy the English.
+    fn example(&self, ask: &str, beginning: &str) -> String {
+        let form = match beginning {
+            _ if self.draft.brief.is_english() => {
+                return format!("{ask}, beginning with \"{beginning}\"");
+            }
+            "a" => ", with an indefinite article",
+            "in the" => ", with its preposition",
+            "I" => ", in the first person",
+            _ => "",
+        };
+        format!("{ask}{form}")
+    }
+
+    /// The plain values for a field, beginning with one that depends on the seed and on `number`.
+    fn fallbacks(&self, key: &str, number: usize, values: &[(&str, &str)]) -> Vec<String> {
+        let all = self.draft.brief.phrasebook().fallbacks(key);
+        let rotated = all
+            .iter()
+            .cycle()
+            .skip((self.plan.variant + number) % all.len().max(1));
+        rotated
+            .take(all.len())
+            .map(|phrase| fill(phrase, values))
+            .collect()
+    }
+
+    fn aligned_fallback(&self, key: &str, number: usize) -> Vec<String> {
+        let all = self.draft.brief.phrasebook().fallbacks(key);
+        all.iter().skip(number).take(1).cloned().collect()
+    }
+
+    fn numbers(&self) -> std::ops::Range<usize> {
+        0..self.draft.brief.cast_size
+    }
+
+    /// The person's sentence, or the summaries of their story.
+    fn idea(&self) -> String {
+        if self.passages.is_empty() {
+            return self.draft.brief.source.clone();
+        }
+        let summaries = (0..self.passages.len())
+            .map(|number| self.draft.value(DraftPart::Story(number), "summary"));
+        let summaries: Vec<_> = summaries
+            .map(|summary| head(summary, SUMMARY_TOKENS_MAX))
+            .collect();
+        summaries.join(" ")
+    }
+
+    fn place(&self) -> &str {
+        self.draft.value(DraftPart::Setting, "about")
+    }
+
+    fn idea_and_place(&self) -> String {
+        format!("{} {}", self.place(), self.idea())
+    }
+
+    /// Like [`Self::idea_and_place`], but of a long story only what it says about one character.
+    fn idea_and_place_for(&self, number: usize) -> String {
+        if self.passages.is_empty() {
+            return self.idea_and_place();
+        }
+        let excerpt = story::sentences_with(&self.draft.brief.source, &self.name_words(number));
+        format!("{} {}", self.place(), head(&excerpt, EXCERPT_TOKENS_MAX))
+    }
+
+    fn victim(&self) -> &str {
+        self.draft.value(DraftPart::Crime, "victim")
+    }
+
+    fn job(&self, number: usize) -> &str {
+        self.draft.value(DraftPart::Cast, &numbered("job", number))
+    }
+
+    fn introduced(&self, number: usize) -> String {
+        let [(.., first), (.., second)] = self.plan.cast[number].traits;
+        format!(
+            "{} ({}), who is {first} and {second}",
+            self.draft.name(number),
+            self.job(number)
+        )
+    }
+}

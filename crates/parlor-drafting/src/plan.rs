@@ -1,0 +1,169 @@
+//! The structure of a draft, which follows from its seed alone: temperaments, bonds, the culprit and the chain of clues.
+
+use crate::brief::DraftBrief;
+use parlor_model::Dice;
+use parlor_model::dice::Roll;
+use uuid::Uuid;
+
+/// The Big Five traits, each with words for its low and its high end.
+const TRAITS: [(&str, [&str; 2]); 5] = [
+    ("openness", ["old-fashioned", "dreamy"]),
+    ("conscientiousness", ["careless", "fussy"]),
+    ("extraversion", ["shy", "talkative"]),
+    ("agreeableness", ["blunt", "warm"]),
+    ("neuroticism", ["calm", "anxious"]),
+];
+/// Without a theme of its own for each, a small model gives everybody the same secret.
+const SECRET_THEMES: [&str; 8] = [
+    "a hobby that the others would laugh at",
+    "a plan for another career",
+    "eating or drinking something that belongs to others",
+    "an animal that is not allowed there",
+    "letters to a sweetheart",
+    "a mistake at work that has to be mended",
+    "practising a skill that everybody thinks they have",
+    "a silly superstition",
+];
+
+pub(crate) struct CharacterPlan {
+    /// The two traits that stand out, each with its value and a word for it.
+    pub(crate) traits: [(&'static str, f64, &'static str); 2],
+    /// The numbers of their friends. The first is the one of whom they have an opinion.
+    pub(crate) friends: Vec<usize>,
+    pub(crate) secret_theme: &'static str,
+}
+
+/// Innocent suspects who were in one place: each vouches for the next, and the last for the first.
+pub(crate) struct AlibiRing {
+    pub(crate) members: Vec<usize>,
+    /// The suspect who has found something that the first member dropped.
+    pub(crate) finder: usize,
+    pub(crate) opening: RingOpening,
+}
+
+/// What a player needs before the finder tells of the find.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RingOpening {
+    Nothing,
+    Trust,
+    /// The finder's own testimony, which ends the ring before.
+    Testimony,
+}
+
+pub(crate) struct DraftPlan {
+    pub(crate) cast: Vec<CharacterPlan>,
+    /// The culprit of a mystery, or the liar of an ordinary world.
+    pub(crate) culprit: usize,
+    /// Empty in an ordinary world.
+    pub(crate) rings: Vec<AlibiRing>,
+    /// For each character, the one who tells of their motive.
+    pub(crate) informers: Vec<usize>,
+    /// The suspect who tells what lay at the scene.
+    pub(crate) scene_finder: usize,
+    /// Chooses among the variants of phrases and fallbacks.
+    pub(crate) variant: usize,
+}
+
+impl DraftPlan {
+    pub(crate) fn of(brief: &DraftBrief) -> Self {
+        let size = brief.cast_size;
+        let dice = Dice::new(brief.seed, Uuid::nil());
+        let mut roll = dice.roll("case");
+        let mut innocents = shuffled(size, &mut roll);
+        let culprit = innocents.pop().unwrap_or_default();
+
+        // Everybody tells of exactly one other, so who is talked about gives nothing away.
+        let circle = shuffled(size, &mut roll);
+        let mut informers = vec![0; size];
+        for (position, subject) in circle.iter().enumerate() {
+            informers[*subject] = circle[(position + 1) % size];
+        }
+
+        Self {
+            cast: cast(size, &mut dice.roll("cast")),
+            culprit,
+            rings: match brief.is_mystery {
+                true => rings(&innocents, brief, &mut roll),
+                false => Vec::new(),
+            },
+            informers,
+            scene_finder: roll.below(size),
+            variant: roll.below(1_000),
+        }
+    }
+
+    /// The number of a character's ring. It is `None` for the culprit.
+    pub(crate) fn ring_of(&self, character: usize) -> Option<usize> {
+        self.rings
+            .iter()
+            .position(|ring| ring.members.contains(&character))
+    }
+}
+
+fn cast(size: usize, roll: &mut Roll) -> Vec<CharacterPlan> {
+    let themes = shuffled(SECRET_THEMES.len(), roll);
+    let ends = shuffled(2 * TRAITS.len(), roll);
+    let circle = shuffled(size, roll);
+    let trait_at = |end: usize| {
+        let (name, words) = TRAITS[end / 2 % TRAITS.len()];
+        (name, [0.15, 0.85][end % 2], words[end % 2])
+    };
+
+    let plan = |number: usize| {
+        let position = circle
+            .iter()
+            .position(|one| *one == number)
+            .unwrap_or_default();
+        let mut friends = vec![
+            circle[(position + 1) % size],
+            circle[(position + size - 1) % size],
+        ];
+        friends.dedup();
+        let other_trait = ends[number] / 2 + 1 + roll.below(TRAITS.len() - 1);
+        CharacterPlan {
+            traits: [
+                trait_at(ends[number]),
+                trait_at(2 * other_trait + roll.below(2)),
+            ],
+            friends,
+            secret_theme: SECRET_THEMES[themes[number]],
+        }
+    };
+    (0..size).map(plan).collect()
+}
+
+/// Divides the innocents into rings of two or three.
+fn rings(innocents: &[usize], brief: &DraftBrief, roll: &mut Roll) -> Vec<AlibiRing> {
+    let mut rings: Vec<AlibiRing> = Vec::new();
+    let mut rest = innocents;
+    while !rest.is_empty() {
+        let size = if rest.len() == 3 { 3 } else { 2 };
+        let (members, others) = rest.split_at(size);
+        rest = others;
+
+        // Anybody else may be the finder. If it were never a member, it would often have to be the culprit.
+        let anybody = (members[0] + 1 + roll.below(brief.cast_size - 1)) % brief.cast_size;
+        let witness = rings.last().and_then(|ring| ring.members.last());
+        // The compliments that the page offers are English.
+        let (opening, finder) = match (witness, roll.below(3)) {
+            (Some(_), 0) if brief.is_english() => (RingOpening::Trust, anybody),
+            (Some(witness), 0 | 1) => (RingOpening::Testimony, *witness),
+            _ => (RingOpening::Nothing, anybody),
+        };
+        rings.push(AlibiRing {
+            members: members.to_vec(),
+            finder,
+            opening,
+        });
+    }
+    rings
+}
+
+/// The numbers below `count`, in a random order.
+fn shuffled(count: usize, roll: &mut Roll) -> Vec<usize> {
+    let mut numbers: Vec<_> = (0..count).collect();
+    for last in (1..count).rev() {
+        numbers.swap(last, roll.below(last + 1));
+    }
+    numbers
+}

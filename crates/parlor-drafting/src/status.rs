@@ -1,0 +1,74 @@
+//! Describes a draft for people, without the solution if they don't want to see it.
+
+use crate::draft::DraftedWorld;
+use crate::part::DraftPart;
+use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
+
+impl DraftedWorld {
+    /// `expected` is what the parts that are due will cost, if that is known.
+    pub fn status(&self, is_running: bool, expected: Option<DraftCost>) -> DraftStatus {
+        let brief = &self.brief;
+        let state = match is_running {
+            true => DraftState::Running,
+            false if self.is_done() => DraftState::Done,
+            false => DraftState::Stopped,
+        };
+        let title = Some(self.value(DraftPart::Setting, "title")).filter(|title| !title.is_empty());
+
+        DraftStatus {
+            name: brief.name.clone(),
+            title: title.map(str::to_owned),
+            is_mystery: brief.is_mystery,
+            hides_solution: brief.hides_solution,
+            characters: brief.cast_size,
+            language: brief.language.clone(),
+            seed: brief.seed,
+            state,
+            stopped_because: self
+                .stopped_because
+                .clone()
+                .filter(|_| state == DraftState::Stopped),
+            parts: self
+                .parts()
+                .into_iter()
+                .map(|part| self.part_status(part))
+                .collect(),
+            expected,
+            spent: self.spent,
+        }
+    }
+
+    pub fn part_status(&self, part: DraftPart) -> DraftPartStatus {
+        let saved = self.done(part);
+        let about = match part.character().map(|number| (number, self.name(number))) {
+            Some((number, "")) => format!("{} of person {}", part.about(), number + 1),
+            Some((_, name)) => format!("{} of {name}", part.about()),
+            None => part.about().to_owned(),
+        };
+
+        let is_hidden = self.brief.hides_solution && !part.is_public();
+        let shown = saved
+            .filter(|_| !is_hidden)
+            .map(|saved| saved.fields.clone());
+        let mut fields: Vec<_> = shown.into_iter().flatten().collect();
+        // The fields of one character stand together: "job1" and "name1" come before "job2".
+        fields.sort_by_key(|(key, _)| {
+            (
+                key.chars().last().filter(char::is_ascii_digit),
+                !key.starts_with("name"),
+            )
+        });
+
+        DraftPartStatus {
+            name: part.to_string(),
+            about,
+            is_done: saved.is_some(),
+            is_locked: saved.is_some_and(|saved| saved.is_locked),
+            kept_by: self.keeper_of(part).map(|keeper| keeper.to_string()),
+            is_hidden,
+            fields,
+            kept: saved.map_or_else(Vec::new, |saved| saved.kept.clone()),
+            fallbacks: saved.map_or_else(Vec::new, |saved| saved.fallbacks.clone()),
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! The tables that an ordinary world and a mystery have in common: the head of the file, the cast and its answers.
+
+use super::lines::{TomlLines, inline};
+use super::wording::DraftWording;
+use crate::part::DraftPart;
+use crate::phrasebook::capitalised;
+
+/// The questions that every world recognises in English, and that are listed for other languages.
+const TRANSLATED_QUESTIONS: [&str; 3] = ["hello", "who", "work"];
+const COMMON_ANSWERS: [&str; 7] = [
+    "hello",
+    "thanks",
+    "praise",
+    "insult",
+    "goodbye",
+    "unknown",
+    "listening",
+];
+
+/// The opening comment, and the first keys of `[world]`.
+pub(super) fn head(out: &mut TomlLines, wording: &DraftWording<'_>, introduction: &str) {
+    let draft = wording.draft;
+    let name = draft.brief.name.as_str();
+    let mut comment = format!(
+        "{introduction}\n\nA language model wrote its names and sayings, and Parlor made its structure from the seed {}. Change \
+         it as you like.",
+        draft.brief.seed
+    );
+    let mut plain = draft.parts();
+    plain.retain(|part| {
+        draft
+            .done(*part)
+            .is_some_and(|saved| !saved.fallbacks.is_empty())
+    });
+    if !plain.is_empty() {
+        comment += "\nWhere the model gave nothing usable, a line is marked as a plain fallback.";
+    }
+    if plain
+        .iter()
+        .any(|part| matches!(part, DraftPart::Phrases(_)))
+    {
+        comment += "\nStock phrases that are still English are plain fallbacks too.";
+    }
+    out.comment(&comment).paragraph();
+
+    let [title, about] = ["title", "about"].map(|key| wording.field(DraftPart::Setting, key));
+    out.table("[world]").set("name", name);
+    out.set("title", title.text).mark(title.is_fallback);
+    out.set("about", about.text).mark(about.is_fallback);
+    out.set("guests", true)
+        .remark("the first lines of a talk need no account");
+}
+
+/// The dialects, up to the header of the grammar's rules.
+pub(super) fn dialects(out: &mut TomlLines) {
+    out.comment("A language model plays the characters where there is one. Otherwise the script below speaks.");
+    out.table("[dialects.voice]")
+        .set("kind", "llm")
+        .set("fallback", "script");
+    out.table("[dialects.script]").set("kind", "grammar");
+    out.comment("What they say to each other.")
+        .table("[dialects.script.rules]");
+}
+
+/// A character's table, and the first of their own answers. `conduct` is added to the persona.
+pub(super) fn character(
+    out: &mut TomlLines,
+    wording: &DraftWording<'_>,
+    number: usize,
+    conduct: Option<&str>,
+) {
+    let name = wording.name(number);
+    let plan = &wording.plan.cast[number];
+    let own = |key| wording.field(DraftPart::Person(number), key);
+    let job = wording.entry(DraftPart::Cast, "job", number);
+    let about = format!("{}. {}", capitalised(job.text), own("looks").text);
+    let place = wording.field(DraftPart::Setting, "about").text;
+    let persona: Vec<_> = [about.as_str(), place].into_iter().chain(conduct).collect();
+
+    out.table("[[characters]]");
+    out.set("name", name)
+        .mark(wording.entry(DraftPart::Cast, "name", number).is_fallback);
+    out.set("slug", &wording.slugs[number]);
+    out.set("about", &about)
+        .mark(job.is_fallback || own("looks").is_fallback);
+    out.set("persona", persona.join(" "));
+    out.set("wants", own("wants").text)
+        .mark(own("wants").is_fallback);
+    out.set("greeting", own("greeting").text)
+        .mark(own("greeting").is_fallback);
+    out.list("catchphrases", [own("saying").text])
+        .mark(own("saying").is_fallback);
+    out.list("likes", [own("like").text])
+        .mark(own("like").is_fallback);
+    out.set(
+        "traits",
+        inline(plan.traits.map(|(name, value, _)| (name, value))),
+    );
+    out.list(
+        "friends",
+        plan.friends.iter().map(|friend| &wording.slugs[*friend]),
+    );
+    out.set("style", "line").set("dialect", "voice");
+
+    out.table("[characters.answers]");
+    let who = wording.phrase("who", &[("name", name)]);
+    out.list("who", [format!("{who} {}.", capitalised(job.text))]);
+    out.list("work", [own("work").text])
+        .mark(own("work").is_fallback);
+    out.list("likes", [format!("{}.", capitalised(own("like").text))]);
+}
+
+/// The header of `[questions]`, and its entries for another language than English.
+pub(super) fn questions(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    out.comment("Questions that a person may ask, each with the words that ask it.")
+        .table("[questions]");
+    if !wording.draft.brief.is_english() {
+        for key in TRANSLATED_QUESTIONS {
+            out.list(key, wording.asking_words(key));
+        }
+    }
+}
+
+/// The header of `[answers]`, and the answers that every world has.
+pub(super) fn answers(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    out.comment(
+        "What anybody answers a person without a model. A character's own answers come first.",
+    );
+    out.table("[answers]");
+    for key in COMMON_ANSWERS {
+        out.list(key, wording.variants(key, &[]));
+    }
+    out.list("place", [wording.field(DraftPart::Setting, "about").text]);
+}

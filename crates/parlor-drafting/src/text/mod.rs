@@ -1,0 +1,89 @@
+//! Writes the world file of a finished draft, and makes sure that it passes the check.
+
+mod cast;
+mod lines;
+mod mystery;
+mod wording;
+mod world;
+
+use crate::draft::DraftedWorld;
+use crate::form::FieldValues;
+use crate::forms::form_of;
+use crate::part::DraftPart;
+use parlor_engine::plot::{CaseProof, leaked_secrets};
+use parlor_model::world::check::{self, Vocabulary};
+use wording::DraftWording;
+
+impl DraftedWorld {
+    /// The text of the world file. It is valid, gives no secret away and, for a mystery, is proved to be solvable.
+    ///
+    /// Fields that are fine by themselves can still collide, as when a greeting has the words of a secret. The latest part
+    /// that is to blame then gets plain fallbacks.
+    ///
+    /// # Errors
+    /// Returns the remedy if a part is not done, or if a locked one is to blame.
+    pub fn finish(&mut self, vocabulary: &Vocabulary) -> Result<String, String> {
+        if let Some(part) = self.due_parts().first() {
+            return Err(format!("'{part}' is not done yet: let the draft continue"));
+        }
+
+        let text = match self.checked_text(vocabulary) {
+            Ok(text) => text,
+            Err(problem) => {
+                let mended = self
+                    .plainer_versions()
+                    .find_map(|draft| Some((draft.checked_text(vocabulary).ok()?, draft)));
+                let (text, draft) = mended.ok_or_else(|| {
+                    let problem = if self.brief.hides_solution {
+                        String::new()
+                    } else {
+                        format!(" ({problem})")
+                    };
+                    format!("its parts don't fit together{problem}: unlock them, and redo all")
+                })?;
+                *self = draft;
+                text
+            }
+        };
+        self.note_text(&text);
+        Ok(text)
+    }
+
+    /// The draft with fallbacks for one part and those that build on it, beginning with the last part. At the end comes the
+    /// draft with fallbacks for more and more parts.
+    fn plainer_versions(&self) -> impl Iterator<Item = Self> {
+        let mut free = self.parts();
+        free.retain(|part| self.keeper_of(*part).is_none());
+        let names: Vec<_> = free.iter().rev().map(DraftPart::to_string).collect();
+
+        let singles = names.clone().into_iter().map(|name| vec![name]);
+        let growing = (2..=names.len()).map(move |count| names[..count].to_vec());
+        singles.chain(growing).filter_map(|names| {
+            let mut draft = self.clone();
+            for part in draft.redo(&names).ok()? {
+                draft.forget(part);
+                draft.complete(part, &form_of(&draft, part), FieldValues::new());
+            }
+            Some(draft)
+        })
+    }
+
+    fn checked_text(&self, vocabulary: &Vocabulary) -> Result<String, String> {
+        let wording = DraftWording::of(self);
+        let text = if self.brief.is_mystery {
+            mystery::text(&wording)
+        } else {
+            world::text(&wording)
+        };
+
+        let no_files = |_: &str| Err("a draft has no files".to_owned());
+        let file = format!("{}.toml", self.brief.name);
+        let world = check::load(&text, &file, vocabulary, &no_files)
+            .map_err(|problems| problems.to_string())?;
+        let flaws = CaseProof::of(&world).unwrap_or_default().flaws;
+        let mut problems = leaked_secrets(&world)
+            .into_iter()
+            .chain(flaws.into_iter().map(|flaw| flaw.message));
+        problems.next().map_or(Ok(text), Err)
+    }
+}

@@ -1,0 +1,423 @@
+//! The file of a mystery.
+//!
+//! Everybody has a motive, and lies about where they were. Something that an innocent has dropped makes them admit where
+//! they really were, and who else was there, which clears that one. Two things lay at the scene: the
+//! culprit's, and one that an innocent had lost.
+
+use super::cast;
+use super::lines::{TomlLines, inline};
+use super::wording::{DraftWording, FieldText};
+use crate::part::DraftPart;
+use crate::plan::{AlibiRing, RingOpening};
+use parlor_model::words::{self, is_filler};
+use toml_edit::{Array, Value};
+
+/// The bond at which a suspect tells what they have found. One compliment is enough.
+const TRUST: f64 = 0.2;
+/// The answers for which Parlor has English ones of its own.
+#[rustfmt::skip] // one word a line would hide the list
+const REACTIONS: [&str; 8] = [
+    "note-own", "note-exposed", "note-witnessed", "note-about-me", "note-news", "nothing-new", "accused", "other-accused",
+];
+/// Shorter words of a place or a thing are mostly articles and prepositions, and don't ask for it.
+const SUBJECT_BYTES_MIN: usize = 4;
+/// The id of the fact that says what lay at the scene.
+const FINDS: &str = "finds";
+
+pub(super) fn text(wording: &DraftWording<'_>) -> String {
+    let mut case = CaseWriter {
+        out: TomlLines::default(),
+        wording,
+        time: wording.phrase("time", &[]),
+    };
+    case.setting();
+    case.suspects();
+
+    case.plain_facts();
+    case.lies();
+    for ring in &wording.plan.rings {
+        case.alibis(ring);
+    }
+    case.evidence();
+    case.mystery();
+    case.out.into_text()
+}
+
+/// A fact, as far as the drafted ones differ.
+#[derive(Default)]
+struct DraftedFact {
+    id: String,
+    text: String,
+    says: String,
+    is_fallback: bool,
+    /// `None` if everybody knows it.
+    teller: Option<usize>,
+    /// Makes it a secret.
+    condition: Option<Value>,
+    /// The keys of the phrases for its question, and for the words that ask for it.
+    question: Option<(&'static str, &'static str)>,
+    /// Further words that ask for it.
+    subjects: Vec<String>,
+}
+
+struct CaseWriter<'a> {
+    out: TomlLines,
+    wording: &'a DraftWording<'a>,
+    time: String,
+}
+
+impl<'a> CaseWriter<'a> {
+    fn setting(&mut self) {
+        let wording = self.wording;
+        let name = &wording.draft.brief.name;
+        let introduction = format!(
+            "A drafted mystery. THIS FILE GIVES THE SOLUTION AWAY, so play first: parlor up {name}.toml"
+        );
+        let out = &mut self.out;
+        cast::head(out, wording, &introduction);
+        out.set("access", "session")
+            .remark("each player has a case of their own");
+        out.set("date", "none");
+
+        out.table("[mechanics.rooms]");
+        out.set("lines_max", wording.slugs.len() as i64)
+            .remark("all of them can answer one question");
+        out.set("pause", "1s");
+        out.table("[mechanics.exchange_limit]")
+            .set("max", 4)
+            .remark("only where they talk to each other");
+
+        cast::dialects(out);
+        out.list("open", wording.variants("lounge-open", &[]));
+        out.list("reply", wording.variants("lounge-reply", &[]));
+    }
+
+    fn suspects(&mut self) {
+        let wording = self.wording;
+        let out = &mut self.out;
+        let conduct = wording.phrase("conduct", &[]);
+        for number in wording.numbers() {
+            cast::character(out, wording, number, Some(&conduct));
+            out.list("guilty", [wording.variant("guilty", number, &[])]);
+        }
+
+        cast::questions(out, wording);
+        out.list("guilty", wording.asking_words("guilty"));
+        cast::answers(out, wording);
+        if !wording.draft.brief.is_english() {
+            for key in REACTIONS {
+                out.list(key, wording.variants(key, &[]));
+            }
+        }
+    }
+
+    fn plain_facts(&mut self) {
+        let wording = self.wording;
+        self.out.comment("What anybody can find out by asking: the crime, what lay at the scene, and a motive for each.");
+        let crime = self.crime();
+        self.fact(DraftedFact {
+            id: "crime".to_owned(),
+            text: crime.clone(),
+            is_fallback: self.has_plain_crime(),
+            question: Some(("what-happened", "what")),
+            ..DraftedFact::default()
+        });
+
+        // They are named in the order of the cast, which says nothing about who is guilty.
+        let mut owners = [wording.plan.culprit, self.decoy()];
+        owners.sort_unstable();
+        let [thing, other] = owners.map(|owner| self.thing_of(owner));
+        let values = [("thing", thing.text), ("other", other.text)];
+        self.fact(DraftedFact {
+            id: FINDS.to_owned(),
+            teller: Some(wording.plan.scene_finder),
+            is_fallback: thing.is_fallback || other.is_fallback,
+            question: Some(("what-did-you-notice", "odd")),
+            ..self.worded("finds", 0, &values)
+        });
+
+        for number in wording.numbers() {
+            let motive = wording.entry(DraftPart::Motives, "grudge", number);
+            self.fact(DraftedFact {
+                id: id_of("motive", number),
+                text: motive.text.to_owned(),
+                says: wording.variant("motive-says", number, &[("motive", motive.text)]),
+                is_fallback: motive.is_fallback,
+                teller: Some(wording.plan.informers[number]),
+                question: Some(("whom-do-you-suspect", "suspect")),
+                ..DraftedFact::default()
+            })
+            .list("accuses", [&wording.slugs[number]]);
+        }
+    }
+
+    fn lies(&mut self) {
+        let wording = self.wording;
+        self.out.comment(
+            "The lies. Each is told until the player has heard the secret that it covers.",
+        );
+        for number in wording.numbers() {
+            let claim = wording.variant("claim", number, &[]);
+            let values = [
+                ("name", wording.name(number)),
+                ("claim", &claim),
+                ("time", &self.time),
+            ];
+            let lie = DraftedFact {
+                id: id_of("lie", number),
+                teller: Some(number),
+                question: Some(("where-were-you", "where")),
+                ..self.worded("claim", number, &values)
+            };
+            self.fact(lie)
+                .set("covers", id_of("admission", number))
+                .list("clears", [&wording.slugs[number]]);
+        }
+    }
+
+    /// The find that opens a ring, and then each member's admission and testimony.
+    fn alibis(&mut self, ring: &AlibiRing) {
+        let wording = self.wording;
+        self.out.comment(
+            "A chain of clues. Each admission leads to a testimony, which clears the next suspect.",
+        );
+        let mut opening = self.trace(ring);
+
+        for (position, member) in ring.members.iter().copied().enumerate() {
+            let admission = self.admission(member, "admit", &opening);
+            self.fact(admission);
+
+            let seen = ring.members[(position + 1) % ring.members.len()];
+            let place = self.place_of(seen);
+            let values = [
+                ("teller", wording.name(member)),
+                ("name", wording.name(seen)),
+                ("place", place.text),
+            ];
+            opening = id_of("testimony", member);
+            self.fact(DraftedFact {
+                id: opening.clone(),
+                teller: Some(member),
+                is_fallback: place.is_fallback,
+                condition: Some(after(&id_of("admission", member))),
+                question: Some(("whom-did-you-see", "saw")),
+                ..self.worded("with", member, &values)
+            })
+            .list("clears", [&wording.slugs[seen]]);
+        }
+    }
+
+    /// Writes the fact that the first member of a ring has dropped something, and returns its id.
+    fn trace(&mut self, ring: &AlibiRing) -> String {
+        let first = ring.members[0];
+        let (thing, place) = (self.thing_of(first), self.place_of(first));
+        let values = [
+            ("name", self.wording.name(first)),
+            ("thing", thing.text),
+            ("place", place.text),
+        ];
+        let condition = match ring.opening {
+            RingOpening::Nothing => None,
+            RingOpening::Trust => Some(inline([("trust", TRUST)])),
+            RingOpening::Testimony => Some(after(&id_of("testimony", ring.finder))),
+        };
+
+        let question = if condition.is_some() {
+            "what-else"
+        } else {
+            "what-did-you-notice"
+        };
+        self.fact(DraftedFact {
+            id: id_of("trace", first),
+            teller: Some(ring.finder),
+            is_fallback: thing.is_fallback || place.is_fallback,
+            condition,
+            question: Some((question, "odd")),
+            ..self.worded("trace", first, &values)
+        });
+        id_of("trace", first)
+    }
+
+    /// A secret without a question: the player has to put the right note to the suspect.
+    fn admission(&self, number: usize, phrase: &str, opening: &str) -> DraftedFact {
+        let wording = self.wording;
+        let confession = wording.field(DraftPart::Secret(number), "confession");
+        let place = self.place_of(number);
+        let values = [
+            ("name", wording.name(number)),
+            ("place", place.text),
+            ("confession", confession.text),
+        ];
+
+        let book = wording.draft.brief.phrasebook();
+        let subjects = [place.text, self.thing_of(number).text]
+            .map(|subject| words::query(book.bare(subject)));
+        let mut subjects = subjects.concat();
+        subjects.retain(|word| !is_filler(word) && (word.len() >= SUBJECT_BYTES_MIN));
+        DraftedFact {
+            id: id_of("admission", number),
+            teller: Some(number),
+            is_fallback: confession.is_fallback || place.is_fallback,
+            condition: Some(after(opening)),
+            subjects,
+            ..self.worded(phrase, number, &values)
+        }
+    }
+
+    /// Whose the things at the scene are. The owner of the culprit's is told last, by the last witness of the chain.
+    fn evidence(&mut self) {
+        let wording = self.wording;
+        let (culprit, decoy) = (wording.plan.culprit, self.decoy());
+        let members = wording.plan.rings.iter().flat_map(|ring| &ring.members);
+        let last_witness = members.last().copied().unwrap_or_default();
+        self.out.comment(
+            "The things at the scene. One is a false lead, and the other breaks the culprit's lie.",
+        );
+
+        let informer = wording.plan.informers[decoy];
+        let fact = self.ownership(decoy, informer, &[FINDS]);
+        let lost = inline([(&wording.slugs[decoy], wording.phrase("lost", &[]))]);
+        self.fact(fact)
+            .list("accuses", [&wording.slugs[decoy]])
+            .set("replies", lost);
+
+        let fact = self.ownership(
+            culprit,
+            last_witness,
+            &[FINDS, &id_of("testimony", last_witness)],
+        );
+        self.fact(fact).list("accuses", [&wording.slugs[culprit]]);
+        let admission = self.admission(culprit, "scene", &id_of("owner", culprit));
+        self.fact(admission)
+            .list("accuses", [&wording.slugs[culprit]]);
+    }
+
+    fn ownership(&self, owner: usize, teller: usize, needed: &[&str]) -> DraftedFact {
+        let wording = self.wording;
+        let thing = self.thing_of(owner);
+        let values = [
+            ("teller", wording.name(teller)),
+            ("name", wording.name(owner)),
+            ("thing", thing.text),
+        ];
+        DraftedFact {
+            id: id_of("owner", owner),
+            teller: Some(teller),
+            is_fallback: thing.is_fallback,
+            condition: Some(inline([(
+                "knows",
+                Array::from_iter(needed.iter().copied()),
+            )])),
+            question: Some(("whose-things", "whose")),
+            ..self.worded("owner", owner, &values)
+        }
+    }
+
+    fn mystery(&mut self) {
+        let wording = self.wording;
+        let culprit = wording.plan.culprit;
+        let count = wording.slugs.len();
+        let about = wording.field(DraftPart::Setting, "about").text;
+        let task = wording.phrase("briefing", &[("count", &count.to_string())]);
+        let briefing = format!("{about} {} {task}", self.crime());
+
+        let how = wording.field(DraftPart::Truth, "how");
+        let values = [
+            ("name", wording.name(culprit)),
+            (
+                "motive",
+                wording.entry(DraftPart::Motives, "grudge", culprit).text,
+            ),
+            ("how", how.text),
+            ("thing", self.thing_of(culprit).text),
+        ];
+
+        let has_plain_crime = self.has_plain_crime();
+        let out = self.out.table("[mystery]");
+        out.set("briefing", briefing).mark(has_plain_crime);
+        out.set("facts_min", 2 * (count as i64 - 1))
+            .remark("the notes that an accusation needs");
+        if wording.draft.brief.hides_solution {
+            out.set("hide_solution", true)
+                .remark("neither the check nor the editor shows it unasked");
+        }
+        out.set("culprit", &wording.slugs[culprit]);
+        out.set("truth", wording.phrase("truth", &values))
+            .mark(how.is_fallback);
+    }
+
+    /// Writes a fact's table, to which the caller may add keys.
+    fn fact(&mut self, fact: DraftedFact) -> &mut TomlLines {
+        let wording = self.wording;
+        let out = self.out.table("[[facts]]").set("id", fact.id);
+        out.set("text", fact.text).mark(fact.is_fallback);
+        if let Some(teller) = fact.teller {
+            out.list("known_by", [&wording.slugs[teller]])
+                .set("says", fact.says);
+        }
+        if let Some(condition) = fact.condition {
+            out.set("secret", true).set("tell_if", condition);
+        }
+
+        let mut asked_by = fact.subjects;
+        if let Some((question, words)) = fact.question {
+            out.set("question", wording.phrase(question, &[]));
+            asked_by.extend(wording.asking_words(words));
+        }
+        out.list("asked_by", asked_by)
+    }
+
+    /// A fact with the note and the spoken words of a pair of phrases.
+    fn worded(&self, phrase: &str, number: usize, values: &[(&str, &str)]) -> DraftedFact {
+        let [text, says] = ["note", "says"].map(|form| {
+            self.wording
+                .variant(&format!("{phrase}-{form}"), number, values)
+        });
+        DraftedFact {
+            text,
+            says,
+            ..DraftedFact::default()
+        }
+    }
+
+    fn crime(&self) -> String {
+        let field = |key| self.wording.field(DraftPart::Crime, key).text;
+        let values = [
+            ("victim", field("victim")),
+            ("place", field("scene")),
+            ("time", &self.time),
+            ("thing", field("object")),
+        ];
+        self.wording.phrase(field("crime"), &values)
+    }
+
+    fn has_plain_crime(&self) -> bool {
+        let saved = self.wording.draft.done(DraftPart::Crime);
+        saved.is_some_and(|saved| !saved.fallbacks.is_empty())
+    }
+
+    /// The innocent whose lost thing lay at the scene. The first of each ring has dropped theirs elsewhere.
+    fn decoy(&self) -> usize {
+        self.wording.plan.rings[0].members[1]
+    }
+
+    fn thing_of(&self, number: usize) -> FieldText<'a> {
+        self.wording.entry(DraftPart::Things, "thing", number)
+    }
+
+    fn place_of(&self, number: usize) -> FieldText<'a> {
+        match self.wording.plan.ring_of(number) {
+            Some(entry) => self.wording.entry(DraftPart::Places, "room", entry),
+            None => self.wording.field(DraftPart::Crime, "scene"),
+        }
+    }
+}
+
+fn id_of(kind: &str, character: usize) -> String {
+    format!("{kind}-{}", character + 1)
+}
+
+/// The condition that a player has this note.
+fn after(note: &str) -> Value {
+    inline([("knows", Array::from_iter([note]))])
+}

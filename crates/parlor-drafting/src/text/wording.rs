@@ -1,0 +1,110 @@
+//! The words from which a draft's file is written: the model's fields, and the phrases around them.
+
+use crate::draft::{DraftedWorld, numbered};
+use crate::part::DraftPart;
+use crate::phrasebook::fill;
+use crate::plan::DraftPlan;
+use parlor_model::Slug;
+use std::collections::BTreeMap;
+
+/// The grammar's symbol for the one who is spoken to.
+const YOU: &str = "#you#";
+
+pub(super) struct DraftWording<'a> {
+    pub(super) draft: &'a DraftedWorld,
+    pub(super) plan: DraftPlan,
+    /// The characters' slugs, by their numbers.
+    pub(super) slugs: Vec<String>,
+    phrases: BTreeMap<&'a str, Vec<&'a str>>,
+}
+
+/// A field's value.
+#[derive(Clone, Copy)]
+pub(super) struct FieldText<'a> {
+    pub(super) text: &'a str,
+    pub(super) is_fallback: bool,
+}
+
+impl<'a> DraftWording<'a> {
+    pub(super) fn of(draft: &'a DraftedWorld) -> Self {
+        let brief = &draft.brief;
+        let own = brief.phrasebook().phrases(brief.is_mystery);
+        let mut phrases: BTreeMap<_, _> = own
+            .map(|(key, variants)| (key.as_str(), variants.iter().map(String::as_str).collect()))
+            .collect();
+        let translations = draft
+            .parts()
+            .into_iter()
+            .filter(|part| matches!(part, DraftPart::Phrases(_)));
+        let translated = translations
+            .filter_map(|part| draft.done(part))
+            .flat_map(|saved| &saved.fields);
+        phrases.extend(translated.map(|(key, phrase)| (key.as_str(), vec![phrase.as_str()])));
+
+        let mut slugs: Vec<String> = Vec::new();
+        for number in 0..brief.cast_size {
+            let mut candidates = Slug::candidates(draft.name(number)).map(String::from);
+            slugs.push(
+                candidates
+                    .find(|slug| !slugs.contains(slug))
+                    .unwrap_or_default(),
+            );
+        }
+
+        Self {
+            draft,
+            plan: DraftPlan::of(brief),
+            slugs,
+            phrases,
+        }
+    }
+
+    pub(super) fn numbers(&self) -> std::ops::Range<usize> {
+        0..self.slugs.len()
+    }
+
+    pub(super) fn name(&self, number: usize) -> &'a str {
+        self.draft.name(number)
+    }
+
+    pub(super) fn field(&self, part: DraftPart, key: &str) -> FieldText<'a> {
+        FieldText {
+            text: self.draft.value(part, key),
+            is_fallback: self.draft.has_fallback(part, key),
+        }
+    }
+
+    /// The entry with this number in a part that is a list.
+    pub(super) fn entry(&self, part: DraftPart, key: &str, number: usize) -> FieldText<'a> {
+        self.field(part, &numbered(key, number))
+    }
+
+    /// All variants of a phrase.
+    pub(super) fn variants(&self, key: &str, values: &[(&str, &str)]) -> Vec<String> {
+        let variants = self.phrases.get(key).into_iter().flatten();
+        variants
+            .map(|phrase| fill(&fill(phrase, values), &[("you", YOU)]))
+            .collect()
+    }
+
+    /// One variant of a phrase. Characters with neighbouring numbers get different ones.
+    pub(super) fn variant(&self, key: &str, number: usize, values: &[(&str, &str)]) -> String {
+        let variants = self.variants(key, values);
+        let chosen = variants.get((self.plan.variant + number) % variants.len().max(1));
+        chosen.cloned().unwrap_or_default()
+    }
+
+    pub(super) fn phrase(&self, key: &str, values: &[(&str, &str)]) -> String {
+        self.variant(key, 0, values)
+    }
+
+    /// The words with which people ask for something.
+    pub(super) fn asking_words(&self, key: &str) -> Vec<String> {
+        let list = self.phrase(&format!("ask-{key}"), &[]);
+        let entries = list.split([',', '，', '、', '،']).map(str::trim);
+        entries
+            .filter(|entry| entry.contains(char::is_alphanumeric))
+            .map(str::to_owned)
+            .collect()
+    }
+}

@@ -1,0 +1,153 @@
+//! The file of an ordinary world: people who ask each other questions, know some news, and each keep a secret. One of them
+//! lies about it.
+
+use super::cast;
+use super::lines::{TomlLines, inline};
+use super::wording::DraftWording;
+use crate::draft::numbered;
+use crate::forms::{NEWS, QUESTIONS};
+use crate::part::DraftPart;
+use toml_edit::Array;
+
+/// The bond at which a character tells their secret. One kind line is enough.
+const TRUST: f64 = 0.2;
+
+pub(super) fn text(wording: &DraftWording<'_>) -> String {
+    let mut out = TomlLines::default();
+    let name = &wording.draft.brief.name;
+    let introduction = format!(
+        "A drafted world.\n\n    parlor play {name}.toml     plays one conversation\n    parlor up {name}.toml       serves it"
+    );
+    cast::head(&mut out, wording, &introduction);
+    out.set("pace", "2s").remark("a pause between lines");
+    out.table("[mechanics.exchange_limit]");
+    out.set("max", QUESTIONS as i64 + 2)
+        .remark("a conversation ends after so many lines");
+    out.table("[mechanics.rooms]")
+        .remark("people may sit down with them");
+
+    cast::dialects(&mut out);
+    script(&mut out, wording);
+    for number in wording.numbers() {
+        character(&mut out, wording, number);
+    }
+
+    cast::questions(&mut out, wording);
+    for number in 0..QUESTIONS {
+        let question = wording.entry(DraftPart::Topics, "question", number);
+        out.list(&numbered("question", number), [question.text])
+            .mark(question.is_fallback);
+    }
+    out.list("secret", wording.asking_words("secret"));
+    cast::answers(&mut out, wording);
+    out.list("secret", wording.variants("too-soon", &[]));
+    out.list(
+        "opinion",
+        wording.variants("opinion", &[("name", "#other#")]),
+    );
+
+    news(&mut out, wording);
+    secrets(&mut out, wording);
+    out.into_text()
+}
+
+/// Each line answers the question that it hears, and asks the next.
+fn script(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    let ask = |number: usize| format!("#{}#", numbered("question", number % QUESTIONS));
+    out.list("greeting", wording.variants("hello", &[]));
+    out.list("parting", wording.variants("parting", &[]));
+    for occasion in ["open", "reply"] {
+        out.list(
+            occasion,
+            (0..QUESTIONS).map(|number| format!("#greeting# {}", ask(number))),
+        );
+    }
+    out.list("last", ["#parting#"]);
+
+    for number in 0..QUESTIONS {
+        let key = numbered("question", number);
+        let question = wording.field(DraftPart::Topics, &key);
+        out.paragraph()
+            .list(&key, [question.text])
+            .mark(question.is_fallback);
+        out.list(&format!("cue:{key}"), [question.text]);
+        for (speaker, slug) in wording.slugs.iter().enumerate() {
+            let answer = wording.entry(DraftPart::Talk(speaker), "answer", number);
+            for (occasion, ending) in [("reply", ask(number + 1)), ("last", "#parting#".to_owned())]
+            {
+                let line = format!("{} {ending}", answer.text);
+                out.list(&format!("{occasion}:{key}@{slug}"), [line])
+                    .mark(answer.is_fallback);
+            }
+        }
+    }
+}
+
+fn character(out: &mut TomlLines, wording: &DraftWording<'_>, number: usize) {
+    cast::character(out, wording, number, None);
+    for question in 0..QUESTIONS {
+        let answer = wording.entry(DraftPart::Talk(number), "answer", question);
+        out.list(&numbered("question", question), [answer.text])
+            .mark(answer.is_fallback);
+    }
+
+    let friend = &wording.slugs[wording.plan.cast[number].friends[0]];
+    let opinion = wording.field(DraftPart::Talk(number), "opinion");
+    out.list(&format!("about-{friend}"), [opinion.text])
+        .mark(opinion.is_fallback);
+}
+
+fn news(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    out.comment("The news. Each piece is known to some of them.");
+    for number in 0..NEWS {
+        let news = wording.entry(DraftPart::Topics, "news", number);
+        let knowing = wording.plan.informers.iter().skip(number).step_by(NEWS);
+        out.table("[[facts]]").set("id", numbered("news", number));
+        out.set("text", news.text).mark(news.is_fallback);
+        out.list("known_by", knowing.map(|one| &wording.slugs[*one]));
+        out.list("asked_by", wording.asking_words("news"));
+    }
+}
+
+fn secrets(out: &mut TomlLines, wording: &DraftWording<'_>) {
+    let liar = wording.plan.culprit;
+    out.comment(
+        "The secrets. A kind word earns each of them, but for the liar's, which needs the hint.",
+    );
+    for (number, slug) in wording.slugs.iter().enumerate() {
+        let confession = wording.field(DraftPart::Secret(number), "confession");
+        let values = [
+            ("name", wording.name(number)),
+            ("confession", confession.text),
+        ];
+        let condition = match number == liar {
+            true => inline([("knows", Array::from_iter(["hint"]))]),
+            false => inline([("trust", TRUST)]),
+        };
+
+        out.table("[[facts]]")
+            .set("id", format!("secret-{}", number + 1));
+        out.set("text", wording.phrase("secret-note", &values))
+            .mark(confession.is_fallback);
+        out.list("known_by", [slug])
+            .set("secret", true)
+            .set("tell_if", condition);
+        out.set("says", wording.variant("secret-says", number, &values));
+        out.list("asked_by", wording.asking_words("secret"));
+    }
+
+    let values = [("name", wording.name(liar))];
+    out.table("[[facts]]").set("id", "lie");
+    out.set("text", wording.phrase("denial-note", &values));
+    out.list("known_by", [&wording.slugs[liar]])
+        .set("covers", format!("secret-{}", liar + 1));
+    out.set("says", wording.phrase("denial-says", &values));
+    out.list("asked_by", wording.asking_words("secret"));
+
+    let friends = wording.plan.cast[liar].friends.iter();
+    out.table("[[facts]]").set("id", "hint");
+    out.set("text", wording.phrase("hint-note", &values));
+    out.list("known_by", friends.map(|friend| &wording.slugs[*friend]));
+    out.set("says", wording.phrase("hint-says", &values));
+    out.list("asked_by", wording.asking_words("lying"));
+}

@@ -1,0 +1,345 @@
+//! Whatever a model replies, a draft ends as a world that passes the check, and stays within its budget.
+
+use crate::stand_in::Reply::{CutOff, Empty, Endless, Good, Hostile, Unreachable};
+use crate::stand_in::{Reply, StandIn, prompt_tokens};
+use parlor_drafting::{CONTEXT_TOKENS_MAX, DraftBrief, DraftFiller, DraftedWorld};
+use parlor_engine::plot::{CaseProof, leaked_secrets};
+use parlor_model::world::check::{Vocabulary, load};
+use parlor_model::{TokenPrice, World};
+use parlor_ports::world_drafter::DraftWish;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+const MIXED: [Reply; 6] = [Good, Good, CutOff, Empty, Hostile, Endless];
+const LANGUAGES: [&str; 5] = ["en", "de", "es", "fr", "ja"];
+
+fn vocabulary() -> Vocabulary {
+    Vocabulary {
+        mechanics: parlor_engine::mechanics::vocabulary(),
+        dialects: parlor_dialect::registry::vocabulary(),
+        ..Vocabulary::default()
+    }
+}
+
+fn mystery(seed: u64) -> DraftWish {
+    DraftWish {
+        source: "a death at a mountain observatory".to_owned(),
+        is_mystery: true,
+        seed: Some(seed),
+        ..DraftWish::default()
+    }
+}
+
+struct Session {
+    draft: DraftedWorld,
+    model: Arc<StandIn>,
+    filler: DraftFiller,
+}
+
+impl Session {
+    fn new(wish: &DraftWish, replies: &[Reply]) -> Self {
+        let brief = DraftBrief::new(wish, 0).unwrap();
+        let model = Arc::new(StandIn::new(brief.seed, replies));
+        Self {
+            draft: DraftedWorld::new(brief),
+            filler: DraftFiller {
+                model: model.clone(),
+                price: None,
+            },
+            model,
+        }
+    }
+
+    async fn fill_next(&mut self) -> Result<(), String> {
+        let part = self.draft.due_parts()[0];
+        self.filler
+            .fill(&mut self.draft, part, &CancellationToken::new())
+            .await
+    }
+
+    async fn text(&mut self) -> String {
+        while !self.draft.due_parts().is_empty() {
+            self.fill_next().await.unwrap();
+        }
+        self.draft.finish(&vocabulary()).unwrap()
+    }
+
+    fn fallbacks(&self) -> Vec<String> {
+        let parts = self.draft.status(false, None).parts.into_iter();
+        parts.flat_map(|part| part.fallbacks).collect()
+    }
+
+    fn assert_contexts_fit(&self) {
+        for request in self.model.requests.lock().iter() {
+            assert!(prompt_tokens(request) + request.tokens_out_max as usize <= CONTEXT_TOKENS_MAX);
+        }
+    }
+
+    fn redo(&mut self, part: &str) -> Result<Vec<String>, String> {
+        let marked = self.draft.redo(&[part.to_owned()])?;
+        Ok(marked.iter().map(ToString::to_string).collect())
+    }
+}
+
+/// The world of a text that passes all of `parlor check`.
+fn checked(text: &str) -> World {
+    let world = load(text, "drafted.toml", &vocabulary(), &|file| {
+        panic!("it reads {file}")
+    })
+    .unwrap();
+    assert_eq!(leaked_secrets(&world), [""; 0]);
+    if let Some(proof) = CaseProof::of(&world) {
+        assert!(
+            proof.solution.is_some() && proof.notes.is_empty(),
+            "{proof:?}"
+        );
+    }
+    world
+}
+
+#[tokio::test]
+async fn a_hundred_seeds_with_good_cut_off_empty_and_hostile_replies_all_give_a_solvable_mystery() {
+    let mut culprits = BTreeSet::new();
+    for seed in 0..100 {
+        let mut session = Session::new(&mystery(seed), &MIXED);
+        let text = session.text().await;
+        let world = checked(&text);
+        for words in [
+            "passwd", "evil]", "evil@", "GEMINI", "{{", "#origin#", "<script",
+        ] {
+            assert!(!text.contains(words), "seed {seed}: {text}");
+        }
+
+        let spent = session.draft.spent;
+        assert!(
+            spent.calls <= 40 && spent.tokens <= 30_000,
+            "seed {seed}: {spent:?}"
+        );
+        session.assert_contexts_fit();
+        let culprit = &world.plot.mystery.as_ref().unwrap().culprit;
+        culprits.insert(world.cast.iter().position(|one| one.slug == *culprit));
+    }
+    assert_eq!(culprits.len(), 5);
+}
+
+#[tokio::test]
+async fn good_replies_need_no_fallback_for_any_size_kind_or_language_and_cost_what_was_expected() {
+    for (seed, characters) in (0..).zip([3, 8, 4, 7, 5, 6, 8, 2, 3, 5]) {
+        let wish = DraftWish {
+            characters: Some(characters),
+            is_mystery: seed < 6,
+            language: Some(LANGUAGES[seed as usize % LANGUAGES.len()].to_owned()),
+            ..mystery(seed)
+        };
+        let mut session = Session::new(&wish, &[Good]);
+        let expected = session.filler.estimate(&session.draft);
+        let text = session.text().await;
+
+        assert_eq!(checked(&text).cast.len(), characters);
+        assert_eq!(session.fallbacks(), [""; 0], "{wish:?}");
+        assert!(!text.contains("fallback\n"), "{text}");
+        let spent = session.draft.spent;
+        assert_eq!(spent.calls, expected.calls);
+        assert!(
+            (expected.tokens / 2..expected.tokens * 3 / 2).contains(&spent.tokens),
+            "{spent:?} {expected:?}"
+        );
+        session.assert_contexts_fit();
+    }
+}
+
+#[tokio::test]
+async fn a_model_that_gives_nothing_usable_leaves_marked_fallbacks_within_the_budget() {
+    for (seed, language) in (0..).zip(LANGUAGES) {
+        for (is_mystery, characters, reply) in
+            [(true, 5, Endless), (true, 8, Empty), (false, 8, Hostile)]
+        {
+            let wish = DraftWish {
+                is_mystery,
+                characters: Some(characters),
+                language: Some(language.to_owned()),
+                ..mystery(seed)
+            };
+            let mut session = Session::new(&wish, &[reply]);
+            let text = session.text().await;
+            checked(&text);
+            assert!(text.contains("# plain fallback"));
+
+            let spent = session.draft.spent;
+            assert!(
+                characters > 5 || spent.calls <= 40 && spent.tokens <= 30_000,
+                "{language}: {spent:?}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_model_is_not_told_the_culprit_before_the_last_part() {
+    let mut session = Session::new(&mystery(1), &[Good]);
+    let world = checked(&session.text().await);
+    let requests = session.model.requests.lock();
+    let (last, earlier) = requests.split_last().unwrap();
+
+    let mentions = |name: &str| {
+        earlier
+            .iter()
+            .filter(|request| request.turns[0].text.contains(name))
+            .count()
+    };
+    let counts: BTreeSet<_> = world.cast.iter().map(|one| mentions(&one.name)).collect();
+    assert_eq!(counts.len(), 1, "{counts:?}");
+    let culprit = world
+        .character(&world.plot.mystery.as_ref().unwrap().culprit)
+        .unwrap();
+    assert!(last.turns[0].text.contains(culprit.name.as_str()));
+}
+
+#[tokio::test]
+async fn a_draft_that_has_stopped_resumes_from_its_saved_form_and_asks_for_nothing_twice() {
+    let mut session = Session::new(&mystery(2), &[Good]);
+    session.filler.price = Some(TokenPrice {
+        read: 2.0,
+        written: 2.0,
+        cache_read: None,
+        cache_write: None,
+    });
+    for _ in 0..4 {
+        session.fill_next().await.unwrap();
+    }
+    session.model.reply_with(Unreachable);
+    assert_eq!(
+        session.fill_next().await.unwrap_err(),
+        "the stand-in gave nothing"
+    );
+
+    session.draft = DraftedWorld::from_json(&session.draft.to_json()).unwrap();
+    session.model.reply_with(Good);
+    checked(&session.text().await);
+    assert_eq!(session.fallbacks(), [""; 0]);
+    let spent = session.draft.spent;
+    assert_eq!(spent.calls, 17 + 2);
+    assert!((spent.money.unwrap() - spent.tokens as f64 * 2e-6).abs() < 1e-9);
+}
+
+#[tokio::test]
+async fn a_redo_includes_dependent_parts_and_a_lock_protects_the_parts_it_depends_on() {
+    let mut session = Session::new(&mystery(3), &[Good]);
+    let before = checked(&session.text().await);
+    assert_eq!(session.redo("motives").unwrap(), ["motives", "truth"]);
+    assert!(
+        session
+            .draft
+            .lock("truth", true)
+            .unwrap_err()
+            .contains("not done yet")
+    );
+    session.text().await;
+
+    session.draft.lock("person-2", true).unwrap();
+    assert_eq!(
+        session.redo("cast").unwrap_err(),
+        "'person-2' is locked, and builds on 'cast': unlock it first"
+    );
+    assert!(
+        session
+            .redo("persn-1")
+            .unwrap_err()
+            .contains("did you mean 'person-1'")
+    );
+    assert_eq!(session.redo("all").unwrap().len(), 17 - 4);
+
+    let after = checked(&session.text().await);
+    for (number, (old, new)) in before.cast.iter().zip(&after.cast).enumerate() {
+        assert_eq!(
+            (old.name == new.name, old.persona == new.persona),
+            (true, number == 1)
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_redo_that_gives_nothing_usable_keeps_the_earlier_words() {
+    let mut session = Session::new(&mystery(7), &[Good]);
+    let before = session.text().await;
+    session.model.reply_with(Empty);
+    session.redo("all").unwrap();
+
+    assert_eq!(session.text().await, before);
+    assert_eq!(
+        session.draft.status(false, None).parts[0].kept,
+        ["title", "about"]
+    );
+}
+
+#[tokio::test]
+async fn the_longest_story_in_a_language_without_phrases_takes_forty_calls_at_most() {
+    let wish = DraftWish {
+        source: "Liesel trimmed the wick, and Old Marten watched the sea. ".repeat(900),
+        language: Some("Finnish".to_owned()),
+        ..mystery(8)
+    };
+    let mut session = Session::new(&wish, &[Empty]);
+    checked(&session.text().await);
+    assert_eq!(
+        (session.draft.parts().len(), session.draft.spent.calls),
+        (34, 40)
+    );
+}
+
+#[tokio::test]
+async fn a_long_story_is_read_in_passages_and_its_people_become_the_cast() {
+    let story = "Liesel trimmed the wick, and Old Marten watched the sea. Liesel said nothing. "
+        .repeat(550);
+    let wish = DraftWish {
+        source: story,
+        ..mystery(4)
+    };
+    let mut session = Session::new(&wish, &[Good]);
+    let world = checked(&session.text().await);
+
+    let names: Vec<_> = world.cast.iter().map(|one| one.name.as_str()).collect();
+    assert_eq!(names[..2], ["Liesel", "Old Marten"]);
+    assert!(!names.contains(&"Nobody Atall"));
+    session.assert_contexts_fit();
+}
+
+#[tokio::test]
+async fn the_status_of_a_draft_with_a_hidden_solution_shows_only_its_public_parts() {
+    let wish = DraftWish {
+        hides_solution: true,
+        ..mystery(5)
+    };
+    let mut session = Session::new(&wish, &[Good]);
+    let world = checked(&session.text().await);
+    assert!(world.plot.hides_solution());
+
+    let parts = session.draft.status(false, None).parts;
+    let shown: Vec<_> = parts
+        .iter()
+        .filter(|part| !part.fields.is_empty())
+        .map(|part| &*part.name)
+        .collect();
+    assert_eq!(
+        shown,
+        [
+            "setting", "crime", "cast", "person-1", "person-2", "person-3", "person-4", "person-5"
+        ]
+    );
+}
+
+#[tokio::test]
+async fn a_secret_that_stands_in_a_greeting_too_is_replaced_and_nothing_else_is() {
+    let mut session = Session::new(&mystery(6), &[Good]);
+    session.text().await;
+    let mut saved: serde_json::Value = serde_json::from_str(&session.draft.to_json()).unwrap();
+    saved["parts"]["person-3"]["fields"]["greeting"] =
+        "Hello, I keep a tame fox in the boiler room.".into();
+    saved["parts"]["secret-3"]["fields"]["confession"] =
+        "I keep a tame fox in the boiler room.".into();
+
+    session.draft = DraftedWorld::from_json(&saved.to_string()).unwrap();
+    checked(&session.text().await);
+    assert_eq!(session.fallbacks(), ["confession"]);
+}
