@@ -1,13 +1,14 @@
 //! Changes to a talk that need no subscription.
 
 use crate::{StoredTalk, TalkError, TalkForm, TalkRef, TalkResult, Talks};
-use parlor_model::AccountId;
 use parlor_model::room::{Room, TalkChange};
+use parlor_model::{AccountId, ConversationId, MessageId};
 use parlor_ports::chat::Visitor;
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
 use parlor_ports::rooms::RoomCommand;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
+use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -40,7 +41,8 @@ impl Talks {
         })
     }
 
-    /// Changes the title or the options of a talk that this person owns, and returns the talk.
+    /// Changes the title or the options of a talk that this person owns, or their persona in any of their talks. Returns
+    /// the talk.
     pub async fn change(
         &self,
         account: Uuid,
@@ -52,14 +54,42 @@ impl Talks {
         let change = change.checked(world.as_ref().and_then(|world| found.greeter(world)))?;
 
         if found.form() == TalkForm::Room {
-            let command = RoomCommand::Change(change);
-            let room: Arc<Room> = self.rooms()?.command(account, talk.id, command).await?;
+            let room = self.change_room(account, talk.id, change).await?;
             return Ok(Arc::unwrap_or_clone(room).into());
         }
         if !self.store.change_session(talk.id, account, &change).await? {
             return Err(talk.unknown());
         }
         self.find(account, talk).await
+    }
+
+    /// The owner's choices come first, so that nothing changes if they are refused.
+    async fn change_room(
+        &self,
+        account: Uuid,
+        id: ConversationId,
+        mut change: TalkChange,
+    ) -> TalkResult<Arc<Room>> {
+        let rooms = self.rooms()?;
+        let Some(choice) = change.persona.take() else {
+            return Ok(rooms
+                .command(account, id, RoomCommand::Change(change))
+                .await?);
+        };
+        if change != TalkChange::default() {
+            rooms
+                .command(account, id, RoomCommand::Change(change))
+                .await?;
+        }
+
+        let appear = RoomCommand::Appear {
+            persona: choice.persona().map(|persona| persona.id),
+            name: match choice.persona() {
+                Some(persona) => Some(persona.name.clone()),
+                None => self.visitor(account).await?.name,
+            },
+        };
+        Ok(rooms.command(account, id, appear).await?)
     }
 
     /// Permanently deletes a talk that this person owns, and ends all subscriptions to it.
@@ -88,6 +118,24 @@ impl Talks {
             chats.delete_all(account).await?;
         }
         Ok(self.store.delete_account(AccountId(account)).await?)
+    }
+
+    /// The prompt behind an answer that this person got. An operator also reads the texts of the worlds' own characters.
+    pub async fn prompt_view(
+        &self,
+        account: Uuid,
+        talk: TalkRef,
+        answer: MessageId,
+        is_operator: bool,
+    ) -> TalkResult<PromptView> {
+        self.find(account, talk).await?;
+        let viewer = self.visitor(account).await?;
+        let request = PromptRequest {
+            talk: talk.id,
+            answer,
+            is_operator,
+        };
+        Ok(self.rooms()?.prompt_view(&viewer, request).await?)
     }
 
     /// What a character remembers of a person when the two are alone, from all their talks.

@@ -1,5 +1,6 @@
 //! Why a request about a talk is refused. Each message names its remedy.
 
+use parlor_model::persona::PERSONAS_MAX;
 use parlor_model::plot::{FACT_CHARS_MAX, FACTS_MAX};
 use parlor_model::talk_options::InvalidTalkOption;
 use parlor_model::{ConversationId, Slug};
@@ -32,6 +33,11 @@ pub enum TalkError {
     InvalidLine,
     #[error("'content' is longer than {bytes_max} bytes")]
     LineTooLong { bytes_max: usize },
+
+    #[error("you have no such persona: choose one from your list")]
+    UnknownPersona,
+    #[error("you have {PERSONAS_MAX} personas: delete one")]
+    TooManyPersonas,
 
     #[error("'text' must have 1 to {FACT_CHARS_MAX} characters and no NUL: split a longer one")]
     InvalidFact,

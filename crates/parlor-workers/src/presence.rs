@@ -55,6 +55,11 @@ async fn keep_reporting(
                 .iter()
                 .filter_map(|world| Some((world.name.clone(), models_of(world)?)));
             report.models = models.collect();
+
+            let files = worlds
+                .iter()
+                .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)));
+            report.world_files = files.collect();
             described = Some(worlds);
         }
         report.worlds = runner.worlds().names();

@@ -2,9 +2,11 @@
 
 use crate::step::WorldRuntime;
 use parlor_engine::rooms::Hearers;
+use parlor_model::likeness::look_alike;
+use parlor_model::nameless::NAMELESS;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
-use parlor_model::{Character, LineCare, MessageId, Name, World};
+use parlor_model::{Character, LineCare, MessageId, Name, Session, World};
 use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
 use std::sync::Arc;
@@ -86,6 +88,27 @@ impl TurnContext<'_> {
         let cast = world.public_cast().take(GUARDED_CAST_MAX);
         members.chain(cast.map(|me| &me.name)).cloned().collect()
     }
+}
+
+/// A chat as its character sees it. `own_name` is the name of the owner's account.
+pub(crate) fn chat_for_prompts(session: &Session, me: &Character, own_name: Option<&str>) -> Room {
+    // A person with the character's own name would be mistaken for it.
+    let person = session.person_name(own_name);
+    let person = person.filter(|name| !look_alike(name, &me.name));
+    Room::of_chat(session, me.name.clone(), person.unwrap_or(NAMELESS).into())
+}
+
+/// The character in a seat, under the name that they have there.
+pub(crate) fn character_at(
+    runtime: &WorldRuntime,
+    room: &Room,
+    member: &RoomMember,
+) -> Option<Arc<Character>> {
+    let mut me = runtime.engine.rooms()?.character(room, member)?.clone();
+    if me.name != member.name {
+        Arc::make_mut(&mut me).name = member.name.clone();
+    }
+    Some(me)
 }
 
 /// The language model that speaks for a character, if one does.

@@ -33,7 +33,7 @@ impl ChatParts {
             updated_at: now,
             ended_at: Some(now),
             branched_from: Vec::new(),
-            options: TalkOptions::default(),
+            options: TalkOptions::greeted_by(me),
         };
         self.runner.store().begin_session(&session, now).await?;
         Ok(session)
@@ -49,12 +49,16 @@ impl ChatParts {
         line: MessageId,
         reason: &str,
     ) -> PortResult<()> {
-        let name = person.called();
+        let own_name = person.called();
+        let chat = self.runner.store().session(session).await?;
+        let name = chat
+            .as_ref()
+            .and_then(|chat| chat.person_name(own_name.as_deref()));
         let request = AnswerRequest {
             world,
             me,
             session,
-            name: name.as_deref(),
+            name,
         };
         let task = AnswerTask::CheckIn {
             reason: reason.to_owned(),

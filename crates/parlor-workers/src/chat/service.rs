@@ -282,7 +282,8 @@ impl Chat for ChatService {
             SessionChoice::Resume { session, after } => self.resume(&join, session, after).await?,
         };
 
-        let person = join.visitor.name.as_deref().unwrap_or(NAMELESS);
+        let person = session.person_name(join.visitor.name.as_deref());
+        let person = person.unwrap_or(NAMELESS);
         let found = FoundChat {
             room: Room::of_chat(&session, me.name.clone(), person.into()),
             session,
@@ -415,6 +416,10 @@ impl Chat for ChatService {
         self.quota.take(account).await
     }
 
+    async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), ChatError> {
+        self.quota.take_for_copy(account, bytes).await
+    }
+
     async fn look_for_newcomers(&self) {
         for world in self.parts.runner.worlds().all().iter() {
             if has_talks(world) {
@@ -447,14 +452,14 @@ impl Chat for ChatService {
 /// The character that a person is asking in a session; `None` if they can no longer talk with it.
 fn answer_request<'a>(
     world: &'a World,
-    session: &Session,
+    session: &'a Session,
     visitor: &'a Visitor,
 ) -> Option<AnswerRequest<'a>> {
     Some(AnswerRequest {
         world,
         me: partner(world, &session.character, session.owner)?,
         session: session.id,
-        name: visitor.name.as_deref(),
+        name: session.person_name(visitor.name.as_deref()),
     })
 }
 

@@ -22,7 +22,7 @@ pub type ChatHub = TalkHub<ChatSource>;
 
 /// What this process knows of a chat that somebody is in.
 pub struct ChatSource {
-    /// The session as it was when this process's first client joined it.
+    /// The session as it was when this process's latest client joined it.
     session: Arc<Session>,
     /// The same session as a room, with its seats.
     room: Arc<Room>,
@@ -76,6 +76,8 @@ impl ChatHub {
         let source = || ChatSource::new(session.clone(), room.clone());
 
         let (updates, is_first) = self.open(slot.talk, source, |open| {
+            // Its owner may have chosen another persona since the others joined.
+            open.source.session = session.clone();
             let is_first = open.listeners.is_empty();
             let updates = open.listeners.add(listener);
             open.note_newcomer(slot, session.lines, found.waits);
@@ -101,7 +103,7 @@ impl ChatHub {
         )
     }
 
-    /// The session as it was when this process's first client joined it; `None` once this client has left or was
+    /// The session as it was when this process's latest client joined it; `None` once this client has left or was
     /// dropped.
     pub(crate) fn session(&self, slot: TalkSlot) -> Option<Arc<Session>> {
         self.with(slot.talk, |open| {

@@ -217,7 +217,7 @@ impl MemoryChoice<'_> {
         RecalledLine {
             key: found.indexed.key,
             source: self.reach.source_of(found),
-            at: found.indexed.line.at,
+            at: found.indexed.line.said_at(),
             text,
             is_narration: found.indexed.line.is_narration(),
             deeds: found.indexed.line.changes.plot.deeds(),

@@ -2,8 +2,8 @@
 
 use super::file::{ChangeKind, RecordedChange, Recording, RecordingError, RecordingHeader};
 use super::prompt_notes::PromptNotes;
-use parlor_model::private;
 use parlor_model::{ConversationId, Slug};
+use parlor_os::private;
 use parlor_ports::PortResult;
 use parlor_ports::page::Cursor;
 use parlor_ports::store::{Change, Happening, Store};

@@ -98,7 +98,8 @@ impl RoomHost {
 
         let now = self.runner.clock().now();
         let lineage = source.lineage().branch(new.id, last.at, now);
-        let before = source.state.clone();
+        let mut before = source.state.clone();
+        before.personas.retain(|of, _| *of == seat);
         let mut room = Room {
             id: new.id,
             owner: new.owner,
@@ -110,6 +111,7 @@ impl RoomHost {
                 titled_by: source.title_giver(),
                 branched_from: lineage.branched_from,
                 options: source.options_for(new.owner),
+                personas: before.personas,
                 confided_through: before.confided_through.min(last.order),
                 confided_answer: before.confided_answer,
                 place: before.place,

@@ -41,7 +41,8 @@ impl RoomHost {
 
             let mut room = Room::of_chat(&chat, me.name.clone(), NAMELESS.into());
             (room.revision, room.state.lines) = (1, seen.lines);
-            seat(rules, &mut room, owner, newcomer.clone())?;
+            let name = chat.person_name(owner.name.as_deref());
+            seat(rules, &mut room, name, newcomer.clone())?;
             // A branch's title may come from a line that is gone.
             if room.state.title.is_empty()
                 || !chat.branched_from.is_empty()
@@ -87,13 +88,13 @@ impl RoomHost {
 fn seat(
     rules: &RoomRules,
     room: &mut Room,
-    owner: &Visitor,
+    owner_name: Option<&str>,
     newcomer: Option<(RoomCharacter, Name)>,
 ) -> Result<(), RoomError> {
     if let Some((character, name)) = newcomer {
         rules.seat_character(room, character, &name).map_err(full)?;
     }
-    let seated = rules.seat_person(room, owner.account, owner.name.as_deref());
+    let seated = rules.seat_person(room, room.owner, owner_name);
     seated.map(drop).map_err(full)
 }
 

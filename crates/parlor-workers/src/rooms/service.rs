@@ -5,6 +5,7 @@ use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::memory::withhold;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
+use crate::talk::prompt_view::PromptViewer;
 use crate::talk::stretch::{self, IncomingLine};
 use crate::talk::{help, typed};
 use async_trait::async_trait;
@@ -28,6 +29,7 @@ use parlor_ports::rooms::{
 };
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
+use parlor_ports::talk::prompt_view::{PromptRequest, PromptView};
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -53,8 +55,10 @@ impl RoomApi for RoomService {
         let code = host.invitation_to(id);
         let names = new.characters.iter().map(|(_, name)| name.as_str());
         let names: Vec<_> = names.collect();
+        let mut options = new.setup.options;
+        let persona = options.persona.take();
         let state = RoomState {
-            options: new.setup.options,
+            options,
             title: new
                 .setup
                 .title
@@ -78,9 +82,9 @@ impl RoomApi for RoomService {
             let seat = rules.seat_character(&mut room, character, &name);
             seats.push(seat.map_err(full)?);
         }
-        rules
-            .seat_person(&mut room, owner.account, owner.name.as_deref())
-            .map_err(full)?;
+        let name = persona.as_ref().map(|persona| persona.name.as_str());
+        let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
+        room.choose_persona(seat.map_err(full)?, persona.map(|persona| persona.id));
 
         let lines = new
             .joined
@@ -99,6 +103,19 @@ impl RoomApi for RoomService {
             return Ok(Vec::new());
         };
         Ok(self.0.answerer.memory().notebook(world, of, query).await?)
+    }
+
+    async fn prompt_view(
+        &self,
+        person: &Visitor,
+        request: PromptRequest,
+    ) -> Result<PromptView, RoomError> {
+        let viewer = PromptViewer {
+            runner: &self.0.runner,
+            answerer: &self.0.answerer,
+            person,
+        };
+        viewer.view(request).await
     }
 
     async fn withhold_answers(
@@ -169,7 +186,9 @@ impl RoomApi for RoomService {
             has_space.clone()?;
             let runtime = host.runtime(&room.world)?;
             let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
-            seat.map(drop).map_err(full)
+            // Somebody who had left comes back as themselves.
+            room.choose_persona(seat.map_err(full)?, None);
+            Ok(())
         });
         seated.await.map_err(|error| match error {
             RoomError::UnknownRoom => RoomError::UnknownInvitation,
@@ -229,6 +248,13 @@ impl RoomApi for RoomService {
         let runtime = host.runtime(&room.world)?;
         let rules = rules(&runtime)?;
 
+        let persona = match room.persona_of(account) {
+            Some(id) => host.store().persona(account, id).await?,
+            None => None,
+        };
+        let name = persona.as_ref().map(|persona| persona.name.as_str());
+        let name = name.or(visitor.name.as_deref());
+
         let missed = host.missed(&local, seat, after).await?;
         let known_through = room.state.lines;
         let dead = host.dead_hosts(&[room]).await?;
@@ -249,9 +275,7 @@ impl RoomApi for RoomService {
 
         let connecting = locked.change(|room| {
             room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
-            rules
-                .seat_person(room, account, visitor.name.as_deref())
-                .map_err(full)?;
+            rules.seat_person(room, account, name).map_err(full)?;
             RoomRules::connect(room, seat, host.id, host.runner.clock().now());
             host.note_hosts(&local, room, &dead);
             for turn in &mut room.state.turns {
@@ -442,6 +466,10 @@ impl RoomHost {
                     MemberStanding::Away
                 };
                 RoomRules::set_standing(room, seat, standing);
+            }
+            RoomCommand::Appear { persona, name } => {
+                let seated = rules(&*runtime?)?.seat_person(room, account, name.as_deref());
+                room.choose_persona(seated.map_err(full)?, *persona);
             }
             RoomCommand::Bring(character, name) => {
                 check_owner(room, account)?;

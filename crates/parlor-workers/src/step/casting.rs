@@ -3,11 +3,19 @@
 use super::{RunningWorld, StepRunner, WorldRuntime};
 use crate::retry::Backoff;
 use async_trait::async_trait;
-use parlor_model::{ConversationKind, Envelope, EventBody, Slug};
+use parlor_model::{Conversation, ConversationKind, Envelope, EventBody, Name, Slug, World};
 use parlor_ports::store::SceneRecord;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
+
+/// The characters and places that were removed from a world's file, or renamed.
+#[derive(Default)]
+pub(super) struct FormerCast {
+    recipients: HashSet<Slug>,
+    /// The characters' former names, by which conversations know them.
+    names: HashSet<Name>,
+}
 
 /// Tracks which characters belong to the cast of each world.
 #[async_trait]
@@ -60,6 +68,39 @@ impl StepRunner {
     pub fn remove_world(&self, world: &Slug) {
         self.worlds.remove(world);
         self.runtimes.write().remove(world);
+    }
+
+    /// Notes that these characters and places are leaving a world's file, or changing their inboxes. The events that are
+    /// on their way to them, or would answer them, end quietly and don't become dead letters.
+    pub fn note_departures(
+        &self,
+        before: &World,
+        after: &World,
+        recipients: impl IntoIterator<Item = Slug>,
+    ) {
+        let names = before.cast.iter().map(|character| &character.name);
+        let names = names.filter(|name| after.named(name).is_none());
+
+        let mut departed = self.departed.write();
+        let departures = departed.entry(after.name.clone()).or_default();
+        departures.recipients.extend(recipients);
+        departures.names.extend(names.cloned());
+    }
+
+    /// True if the recipient of this event has left its world's file, or changed its inbox.
+    pub(crate) fn has_departed(&self, event: &Envelope) -> bool {
+        let departed = self.departed.read();
+        let of_world = departed.get(&event.world);
+        of_world.is_some_and(|departures| departures.recipients.contains(&event.recipient))
+    }
+
+    /// True if one of a conversation's participants has left the world's file, or has another name now.
+    pub(super) fn has_lost_participant(&self, conversation: &Conversation, world: &World) -> bool {
+        let departed = self.departed.read();
+        departed.get(&world.name).is_some_and(|departures| {
+            let mut names = conversation.participants.iter();
+            names.any(|name| departures.names.contains(name) && world.named(name).is_none())
+        })
     }
 
     /// Checks who has joined the cast of `world`. Returns false if that can't be determined right now.

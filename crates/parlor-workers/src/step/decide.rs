@@ -27,6 +27,9 @@ impl StepRunner {
         };
         let runtime = &running.runtime;
         let world = runtime.engine.world();
+        if world.character(&event.recipient).is_none() && self.has_departed(event) {
+            return Break(Progress::Commit(self.done_with(event)));
+        }
         let me = recipient_of(event, world)?;
         let record = check_record(event, world, record)?;
 
@@ -52,6 +55,11 @@ impl StepRunner {
         };
 
         let mut decision = runtime.engine.decide(&scene);
+        if matches!(decision, Decision::Refuse(_))
+            && self.has_lost_participant(&scene.conversation, world)
+        {
+            decision = Decision::Unheard;
+        }
         if let Some(given) = given {
             given.put_into(&mut decision);
         }

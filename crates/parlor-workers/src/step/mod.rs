@@ -207,6 +207,8 @@ pub struct StepRunner {
     down: RwLock<HashMap<Slug, Arc<[Slug]>>>,
     /// Finds characters that have joined a cast.
     casting: OnceLock<Arc<dyn Casting>>,
+    /// What each world's file has lost while this process ran.
+    departed: RwLock<HashMap<Slug, casting::FormerCast>>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
     /// True if the bus is not durable, so an event's outbox row is deleted when its step commits.
@@ -287,6 +289,7 @@ impl StepRunner {
             place_cache: place_cache::PlaceCache::default(),
             down: RwLock::default(),
             casting: OnceLock::new(),
+            departed: RwLock::default(),
             store,
             clock,
             clears_own_row: !bus_is_durable,

@@ -6,6 +6,7 @@ pub(crate) mod guests;
 pub(crate) mod help;
 pub(crate) mod history;
 pub mod hub;
+pub(crate) mod prompt_view;
 pub mod quota;
 pub(crate) mod room_turn;
 pub(crate) mod stretch;

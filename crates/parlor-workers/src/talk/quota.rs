@@ -63,14 +63,19 @@ impl LineQuota {
         has_line.then_some(()).ok_or(ChatError::TooFast(ends_in))
     }
 
-    /// Counts a branch of this size, or refuses it. It costs at most half of a minute's lines, so that under any
-    /// quota it can be made, and talked in.
+    /// Counts a branch of this size, or refuses it.
     pub(crate) async fn admit_branch(&self, account: Uuid, bytes: u64) -> Result<(), ChatError> {
         if bytes > BRANCH_BYTES_MAX {
             return Err(ChatError::Impossible(
                 "a branch can copy at most 4 MB, and this talk is longer: branch off at an earlier line",
             ));
         }
+        self.take_for_copy(account, bytes).await
+    }
+
+    /// Counts many lines that are stored at once. They cost at most half of a minute's lines, so that under any quota
+    /// their talk can be made, and talked in.
+    pub(crate) async fn take_for_copy(&self, account: Uuid, bytes: u64) -> Result<(), ChatError> {
         for _ in 0..(bytes / BRANCH_BYTES_AS_LINE).min(self.per_minute_max / 2) {
             self.take(account).await?;
         }

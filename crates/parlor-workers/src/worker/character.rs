@@ -302,7 +302,7 @@ impl Lane {
                     events.push(event);
                     handled.push(delivery);
                 }
-                Err(_) if recipient_has_left(&world, &delivery) => {
+                Err(_) if self.recipient_has_left(&world, &delivery) => {
                     unheard.extend(delivery.content.as_ref().ok().cloned());
                     verdicts.push((delivery, Verdict::Ack));
                 }
@@ -321,6 +321,14 @@ impl Lane {
             tokio::time::sleep(self.handling.effort).await;
         }
         (events, UnsettledDeliveries { handled, verdicts })
+    }
+
+    /// Whether the event is for a character that was free to leave and has left, or that the world's file has lost.
+    fn recipient_has_left(&self, world: &World, delivery: &Delivery) -> bool {
+        envelope_of(&world.name, delivery).is_ok_and(|envelope| {
+            let was_bot = envelope.arriving().is_none() && world.may_have_left(&envelope.recipient);
+            was_bot || self.runner.has_departed(envelope)
+        })
     }
 
     /// Writes spoken steps, batching whatever is waiting. Steps that need to be spoken again go to `again`; any that it
@@ -478,15 +486,6 @@ fn report_dead_letter(delivery: &Delivery, reason: &str) {
 fn ids<'a>(deliveries: impl IntoIterator<Item = &'a Delivery>) -> Vec<EventId> {
     let id = |delivery: &Delivery| Some(delivery.content.as_ref().ok()?.id);
     deliveries.into_iter().filter_map(id).collect()
-}
-
-/// Whether the event is for a character that was free to leave and has left.
-fn recipient_has_left(world: &World, delivery: &Delivery) -> bool {
-    delivery.content.as_ref().is_ok_and(|envelope| {
-        envelope.world == world.name
-            && envelope.arriving().is_none()
-            && world.may_have_left(&envelope.recipient)
-    })
 }
 
 /// The envelope in a delivery, or the reason it is not an event of this world.

@@ -1,9 +1,7 @@
 //! Presents an event on the bus as a turn in a talk with two seats.
 
 use super::history::SessionHistory;
-use crate::turn::TurnContext;
-use parlor_model::likeness::look_alike;
-use parlor_model::nameless::NAMELESS;
+use crate::turn::{TurnContext, chat_for_prompts};
 use parlor_model::room::{CHARACTER_SEAT, PERSON_SEAT, Room, RoomTurn, RoomTurnKind, TalkOptions};
 use parlor_model::{
     AnswerTask, Character, ChatTask, ConversationStatus, Envelope, MessageId, Session, SessionEvent,
@@ -24,10 +22,8 @@ impl ChatTurn {
         history: &SessionHistory,
         me: Arc<Character>,
     ) -> Self {
-        // A person with the character's own name would be mistaken for it.
-        let has_name = !said.username.is_empty() && !look_alike(&said.username, &me.name);
-        let person = if has_name { &said.username } else { NAMELESS };
-        let room_of = |session| Room::of_chat(session, me.name.clone(), person.into());
+        let own_name = Some(said.username.as_str()).filter(|name| !name.is_empty());
+        let room_of = |session| chat_for_prompts(session, &me, own_name);
         let room = match &history.session {
             Some(session) => room_of(session),
             None => room_of(&session_from_event(event, said)),

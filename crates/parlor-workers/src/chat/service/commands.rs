@@ -54,8 +54,8 @@ impl ChatService {
         let world = self.parts.runner.worlds().get(&session.world);
         let me = world.and_then(|world| Some(world.character(&session.character)?.name.clone()));
         let me = me.unwrap_or_else(|| session.address.as_str().into());
-        let person = visitor.name.as_deref().unwrap_or(NAMELESS);
-        Room::of_chat(session, me, person.into())
+        let person = session.person_name(visitor.name.as_deref());
+        Room::of_chat(session, me, person.unwrap_or(NAMELESS).into())
     }
 }
 

@@ -9,6 +9,7 @@
 mod care;
 mod danger;
 mod heard;
+mod personas;
 mod pieces;
 mod plot;
 mod prepared;
@@ -83,8 +84,9 @@ impl Answerer {
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
         }
-        let calendar = &mut prompt.chat.get_or_insert_default().calendar;
-        calendar.changes.clone_from(&history.playthrough.dates);
+        let chat = prompt.chat.get_or_insert_default();
+        chat.calendar.changes.clone_from(&history.playthrough.dates);
+        chat.personas = self.personas(context).await?;
         prompt.lore = lore_for(&prompt);
         let verdict = self
             .verdict_on_turn(&runtime, context, &talk, &mut prompt)

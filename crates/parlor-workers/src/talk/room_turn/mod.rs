@@ -3,6 +3,8 @@
 mod gossip;
 mod prompt;
 
+pub(super) use self::prompt::filter_of;
+
 use super::answer::Answerer;
 use crate::step::StepRunner;
 use parlor_model::room::{Room, RoomTurn};

@@ -5,7 +5,7 @@ use crate::memory::Forgetting;
 use crate::step::WorldRuntime;
 use crate::talk::answer::PreparedAnswer;
 use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
-use crate::turn::{TurnContext, chat_model};
+use crate::turn::{TurnContext, character_at, chat_model};
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
 use parlor_model::prompt::lore_for;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
@@ -73,7 +73,12 @@ impl TurnWriter<'_> {
             .max();
         let prepared = self.answerer.prepare(runtime, &context, history).await?;
         let of_note = room.note_for(&context.audience).map(|(_, privacy)| privacy);
-        let privacy = of_lines.max(of_note).max(prepared.privacy());
+        let personas = room.personas_for(&context.audience).into_iter();
+        let of_personas = personas.map(|(_, _, privacy)| privacy).max();
+        let privacy = of_lines
+            .max(of_note)
+            .max(of_personas)
+            .max(prepared.privacy());
         let privacy = privacy.unwrap_or(Privacy::Open);
         let is_out_of_place =
             turn.kind == RoomTurnKind::GoOn && !may_banter(&prepared, &room.name_of(turn.asker));
@@ -116,7 +121,7 @@ impl TurnWriter<'_> {
     }
 }
 
-fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -> HeardLineFilter {
+pub(in crate::talk) fn filter_of(context: &TurnContext<'_>, span: HistorySpan) -> HeardLineFilter {
     HeardLineFilter {
         room: context.room.id,
         character: context.turn.speaker,
@@ -135,10 +140,7 @@ fn turn_context<'a>(
 ) -> Option<TurnContext<'a>> {
     let speaker = room.member(turn.speaker)?;
     room.member(turn.asker)?;
-    let mut me = runtime.engine.rooms()?.character(room, speaker)?.clone();
-    if me.name != speaker.name {
-        Arc::make_mut(&mut me).name = speaker.name.clone();
-    }
+    let me = character_at(runtime, room, speaker)?;
     Some(TurnContext {
         room,
         turn,

@@ -1,0 +1,130 @@
+//! Exports one chat, and imports one as history.
+
+use crate::{ChatPartner, TalkForm, TalkRef, TalkResult, Talks};
+use chrono::{DateTime, Utc};
+use parlor_model::branch::BRANCH_BYTES_PER_LINE;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::room::{CHARACTER_SEAT, TalkChange, TalkOptions};
+use parlor_model::session::title_of;
+use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
+use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
+use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
+use parlor_ports::PortError;
+use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::room_store::PIECE_LINES;
+
+impl Talks {
+    /// One of this person's chats, with its greeting and without its deleted lines.
+    pub async fn transcript(
+        &self,
+        owner: &Visitor,
+        id: ConversationId,
+    ) -> TalkResult<ChatTranscript> {
+        let wanted = TalkRef::new(id, TalkForm::Chat);
+        let talk = self.find(owner.account, wanted).await?;
+        let chat = talk.chat.as_ref().ok_or_else(|| wanted.unknown())?;
+        let own_name = owner.name.as_deref();
+
+        let greeting = match self.worlds.get(&chat.world) {
+            Some(world) => talk
+                .greeter(&world)
+                .and_then(|me| chat.greeting(&world, me, own_name)),
+            None => chat.greeting_without_world(own_name),
+        };
+        let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
+            by: TranscriptSpeaker::Character,
+            text,
+            versions: Vec::new(),
+            chosen: 0,
+            at: Some(chat.created_at),
+        }));
+        for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
+            let piece = self.store.session_lines(id, after, PIECE_LINES).await?;
+            let kept = piece.into_iter().filter(|line| !line.changes.deleted);
+            lines.extend(kept.map(TranscriptLine::from));
+        }
+
+        Ok(ChatTranscript {
+            title: chat.title.clone(),
+            character: talk.room.name_of(CHARACTER_SEAT).to_string(),
+            person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
+            note: chat.options.note.clone(),
+            is_blank: chat.options.is_blank,
+            lines,
+        })
+    }
+
+    /// Checks that this person may import a chat now. Call it before their file is read.
+    pub async fn admit_import(&self, owner: &Visitor) -> TalkResult<()> {
+        if owner.is_guest() {
+            return Err(ChatError::AccountRequired.into());
+        }
+        Ok(self.chats()?.count_line(owner.account).await?)
+    }
+
+    /// Stores a transcript as a new chat with this partner, whole or not at all. Nothing answers its lines. If the
+    /// owner has a persona with the name of the transcript's person, the chat gets that persona.
+    pub async fn import_chat(
+        &self,
+        owner: &Visitor,
+        partner: ChatPartner,
+        transcript: ChatTranscript,
+        now: DateTime<Utc>,
+    ) -> TalkResult<Session> {
+        let personas = self.store.personas(owner.account).await?;
+        let persona = personas.iter().find(|one| one.name == transcript.person);
+        let choices = TalkChoices {
+            changeable: TalkChange {
+                title: transcript.title,
+                note: Some(transcript.note),
+                persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
+                ..TalkChange::default()
+            },
+            is_blank: transcript.is_blank,
+        };
+        let setup = choices.checked(Some(&*partner.character))?;
+        let sizes = transcript.lines.iter().map(|line| line.bytes() as u64);
+        let bytes = sizes
+            .map(|size| size + u64::from(BRANCH_BYTES_PER_LINE))
+            .sum();
+        self.chats()?.count_import(owner.account, bytes).await?;
+
+        // Checking thousands of lines for a crisis takes a while.
+        let id = ConversationId((self.ids)());
+        let phrases = partner.world.crisis_phrases.clone();
+        let marking = move || session_lines(transcript.lines, id, &phrases, now);
+        let lines = tokio::task::spawn_blocking(marking).await;
+        let lines = lines.map_err(|error| PortError::terminal("can't import a chat", error))?;
+
+        let last = lines.last();
+        let updated_at = last.map_or(now, |line| line.at);
+        let session = Session {
+            id,
+            world: partner.world.name.clone(),
+            character: partner.character.slug.clone(),
+            address: partner.character.address().clone(),
+            owner: owner.account,
+            username: owner.username.clone(),
+            title: setup.title.or_else(|| title_from(&lines)),
+            status: ConversationStatus::Closed,
+            lines: last.map_or(0, |line| line.order),
+            created_at: now,
+            updated_at,
+            ended_at: Some(updated_at),
+            branched_from: Vec::new(),
+            options: TalkOptions {
+                is_imported: true,
+                kept_greeting: KeptGreeting::default(),
+                ..setup.options
+            },
+        };
+        let is_stored = self.store.import_session(session.clone(), lines).await?;
+        Ok(is_stored.then_some(session).ok_or(ChatError::NoAccount)?)
+    }
+}
+
+/// As in any chat, the title is the beginning of the person's first line that is not painful.
+fn title_from(lines: &[SessionLine]) -> Option<String> {
+    let is_fit = |line: &&SessionLine| line.role == SpeakerRole::User && line.care.is_none();
+    lines.iter().find(is_fit).map(|line| title_of(&line.text))
+}

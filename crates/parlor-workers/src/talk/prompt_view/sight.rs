@@ -1,0 +1,96 @@
+//! Decides which parts of a prompt a person may read. A part is shown only if they are known to be allowed all of it.
+
+use parlor_model::Prompt;
+use parlor_model::prompt::PromptPartKind;
+use parlor_model::room::{Room, SeatNumber};
+use uuid::Uuid;
+
+/// One person's standing towards the prompt of an answer to them.
+pub(super) struct PromptSight<'a> {
+    pub(super) room: &'a Room,
+    pub(super) prompt: &'a Prompt,
+    pub(super) account: Uuid,
+    pub(super) seat: SeatNumber,
+    pub(super) is_operator: bool,
+    /// True if they are in the audience of every line of the history.
+    pub(super) has_heard_all: bool,
+}
+
+type Permission = Result<(), &'static str>;
+
+fn only_if(is_allowed: bool, reason: &'static str) -> Permission {
+    is_allowed.then_some(()).ok_or(reason)
+}
+
+impl PromptSight<'_> {
+    /// The error is the reason for the person.
+    pub(super) fn may_read(&self, kind: PromptPartKind) -> Permission {
+        use PromptPartKind as Kind;
+        match kind {
+            Kind::Instructions
+            | Kind::Character
+            | Kind::Scenario
+            | Kind::Examples
+            | Kind::Reminder => self.card(),
+            // Which entries are there, and the mood, both follow from the lines.
+            Kind::Lore => self.card().and(self.conversation()),
+            Kind::Conversation | Kind::Situation => self.conversation(),
+            Kind::Personas => self.personas(),
+            Kind::Memories => self.memories(),
+            Kind::AuthorsNote => only_if(
+                self.room.owner == self.account,
+                "Only the talk's owner reads its note.",
+            ),
+            Kind::Recollections => Err("These are conversations that you had no part in."),
+            Kind::Facts => Err("This may hold secrets of the world."),
+        }
+    }
+
+    fn card(&self) -> Permission {
+        match self.prompt.speaker.owner {
+            Some(owner) => only_if(
+                owner == self.account,
+                "Only the person who made the character reads their card.",
+            ),
+            None => only_if(
+                self.is_operator,
+                "Only whoever runs this server reads the texts of its characters.",
+            ),
+        }
+    }
+
+    fn conversation(&self) -> Permission {
+        // The greeting of a former chat belongs to its story.
+        let state = &self.room.state;
+        let knows_greeting = state.confided_through == 0
+            || self.room.owner == self.account
+            || state.story_told_to.contains(&self.seat);
+        only_if(
+            self.has_heard_all && knows_greeting,
+            "This may draw on lines that you didn't hear.",
+        )
+    }
+
+    fn personas(&self) -> Permission {
+        let own_name = self.room.name_of(self.seat);
+        let mut personas = self.prompt.chat.iter().flat_map(|chat| &chat.personas);
+        let are_own =
+            personas.all(|persona| persona.name == own_name || persona.description.is_empty());
+        only_if(are_own, "This includes somebody else's persona.")
+    }
+
+    /// A line of another talk is recalled only if every listener heard it. One of this talk has a mark otherwise.
+    fn memories(&self) -> Permission {
+        let own_name = self.room.name_of(self.seat);
+        let mut marks = self
+            .prompt
+            .chat
+            .iter()
+            .flat_map(|chat| chat.memories.marks.values());
+        let has_missed_some = marks.any(|mark| mark.missed_by.contains(&own_name));
+        only_if(
+            self.room.has_had_only(self.account) && !has_missed_some,
+            "This may include memories of other people, or lines that you didn't hear.",
+        )
+    }
+}
