@@ -25,7 +25,7 @@ use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
 use parlor_engine::settings::rooms::has_talks;
-use parlor_model::{Slug, World};
+use parlor_model::World;
 use std::collections::HashSet;
 use std::sync::Arc;
 use tower::{ServiceExt, service_fn};
@@ -37,15 +37,15 @@ use utoipa_axum::router::OpenApiRouter;
 /// The HTTP side of a server.
 pub struct Gateway {
     app: AppState,
-    /// Some routes depend on which worlds there are: these are the routes for the worlds of these names.
-    routes: Mutex<(Vec<Slug>, Router)>,
+    /// Some routes depend on the worlds' files: these are the routes for the editions with these numbers.
+    routes: Mutex<(Vec<u64>, Router)>,
 }
 
 impl Gateway {
     /// Builds a gateway on these ports. Does no I/O.
     pub fn new(options: GatewayOptions) -> Self {
         let app = AppState::new(options);
-        let routes = Mutex::new((app.worlds.names(), all_routes(&app)));
+        let routes = Mutex::new((editions(&app.worlds.all()).collect(), all_routes(&app)));
         Self { app, routes }
     }
 
@@ -57,23 +57,25 @@ impl Gateway {
         tokio::spawn(app.live.clone().tail(shutdown.clone()));
         let forgetting = forget_silent_guests(app.store.clone(), app.clock.clone());
         tokio::spawn(shutdown.run_until_cancelled_owned(forgetting));
-        if app.bundled_worlds.is_none() {
-            return self.routes_now();
-        }
+
         let gateway = Arc::new(self);
         let route = move |request: Request| gateway.routes_now().oneshot(request);
         Router::new().fallback_service(service_fn(route))
     }
 
-    /// The routes, made anew if a world has been opened or closed.
-    fn routes_now(&self) -> Router {
+    /// The routes, made anew if a world has been opened, closed or reloaded.
+    pub fn routes_now(&self) -> Router {
         let mut routes = self.routes.lock();
         let worlds = self.app.worlds.all();
-        if !worlds.iter().map(|world| &world.name).eq(&routes.0) {
-            *routes = (self.app.worlds.names(), all_routes(&self.app));
+        if !editions(&worlds).eq(routes.0.iter().copied()) {
+            *routes = (editions(&worlds).collect(), all_routes(&self.app));
         }
         routes.1.clone()
     }
+}
+
+fn editions(worlds: &[Arc<World>]) -> impl Iterator<Item = u64> {
+    worlds.iter().map(|world| world.edition.number)
 }
 
 /// Everything that a gateway serves for the worlds that it has now.
@@ -117,7 +119,7 @@ fn all_routes(app: &AppState) -> Router {
     };
 
     let trials = layered(
-        counted(routes::model_trials(), app),
+        counted(routes::model_trials().merge(routes::world_editor()), app),
         guard.clone(),
         options.limits.waiting_for_model(),
     );
@@ -219,6 +221,7 @@ pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
 pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     let mut document = routes::gateway().into_openapi();
     document.merge(routes::model_trials().into_openapi());
+    document.merge(routes::world_editor().into_openapi());
     document.merge(routes::chat_characters().into_openapi());
     document.merge(routes::chat_talk().into_openapi());
     document.merge(routes::auth().into_openapi());

@@ -22,20 +22,29 @@ where
     type Rejection = Problem;
 
     async fn from_request(request: Request, state: &S) -> Result<Self, Self::Rejection> {
-        let is_json = is_json(&media_type(request.headers()));
-        let bytes = read_body(request, RequestLimits::from_ref(state).body_bytes_max).await?;
-        if bytes.iter().all(u8::is_ascii_whitespace) {
-            return parse_object(Value::Object(serde_json::Map::new())).map(Self);
-        }
-        if !is_json {
-            return Err(Problem::new(
-                StatusCode::UNSUPPORTED_MEDIA_TYPE,
-                "not_json",
-                "the body must be JSON: send it with 'content-type: application/json'",
-            ));
-        }
-        parse_object(parse_json(&bytes)?).map(Self)
+        let bytes_max = RequestLimits::from_ref(state).body_bytes_max;
+        read_json(request, bytes_max).await.map(Self)
     }
+}
+
+/// Reads a body as [`JsonBody`] does, for a route that has a size limit of its own.
+pub(crate) async fn read_json<T: DeserializeOwned>(
+    request: Request,
+    bytes_max: usize,
+) -> Result<T, Problem> {
+    let is_json = is_json(&media_type(request.headers()));
+    let bytes = read_body(request, bytes_max).await?;
+    if bytes.iter().all(u8::is_ascii_whitespace) {
+        return parse_object(Value::Object(serde_json::Map::new()));
+    }
+    if !is_json {
+        return Err(Problem::new(
+            StatusCode::UNSUPPORTED_MEDIA_TYPE,
+            "not_json",
+            "the body must be JSON: send it with 'content-type: application/json'",
+        ));
+    }
+    parse_object(parse_json(&bytes)?)
 }
 
 /// The media type of a request's body, in lower case and without parameters; empty if there is none.

@@ -186,7 +186,7 @@ pub struct Message {
         "queue": "q-{Name}", "key": "{Name}", "answers": null
     },
     "aliases": ["/start-convo-bro"], "model": null, "takesModel": true, "ownLife": null,
-    "mayOperate": true
+    "mayOperate": true, "mayOperateServer": true
 }))]
 pub struct World {
     /// Its slug.
@@ -237,6 +237,10 @@ pub struct World {
     /// The caller may pause it, set its pace and close its conversations.
     #[serde(rename = "mayOperate")]
     pub may_operate: bool,
+    /// The caller may operate the server, for example to connect a model or open worlds, even if they may not enter
+    /// this world.
+    #[serde(rename = "mayOperateServer")]
+    pub may_operate_server: bool,
 }
 
 /// How the page draws a world: a table, a map, the nest of companions, a street of posts, a wall of portraits, the
@@ -616,6 +620,7 @@ impl World {
                 .own_life(world, pace.duration())
                 .map(|life| OwnLifeState::of(life, world)),
             may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
+            may_operate_server: viewer.operate().is_ok(),
         }
     }
 }

@@ -17,6 +17,7 @@ use parlor_ports::model_connector::ModelConnector;
 use parlor_ports::quota::RequestQuota;
 use parlor_ports::rooms::RoomApi;
 use parlor_ports::store::Store;
+use parlor_ports::world_editor::WorldEditor;
 use parlor_ports::worlds::Worlds;
 use parlor_talks::Talks;
 use prometheus_client::registry::Registry;
@@ -48,6 +49,8 @@ pub struct GatewayOptions {
     pub worlds: Worlds,
     /// Opens and closes bundled worlds; `None` where the worlds can't change.
     pub bundled_worlds: Option<Arc<dyn BundledWorlds>>,
+    /// Makes worlds and edits their files; `None` where that is not offered.
+    pub world_editor: Option<Arc<dyn WorldEditor>>,
     /// Says which language models speak, and connects another.
     pub models: Arc<dyn ModelConnector>,
     pub store: Arc<dyn Store>,

@@ -256,6 +256,8 @@ impl From<TalkError> for Problem {
             TalkError::InvalidOption(invalid) => refused(invalid.code, invalid.field),
             TalkError::InvalidLine => refused("invalid_content", "content"),
             TalkError::LineTooLong { .. } => refused("too_long", "content"),
+            TalkError::UnknownPersona => Self::not_found("unknown_persona", detail),
+            TalkError::TooManyPersonas => Self::conflict("too_many_personas", detail),
             TalkError::InvalidFact => refused("invalid_text", "text").with("limit", FACT_CHARS_MAX),
             TalkError::TooManyFacts => {
                 Self::refused("too_many_facts", detail).with("limit", FACTS_MAX)

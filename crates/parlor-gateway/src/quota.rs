@@ -9,18 +9,26 @@ use axum::response::{IntoResponse, Response};
 use parlor_ports::chat::ChatError;
 
 /// Each has a count of its own, so that many searches keep nobody from exporting or from talking.
-const COUNTED: [(Method, &str); 14] = [
+const COUNTED: &[(Method, &str)] = &[
     (Method::GET, "/me/search"),
     (Method::GET, "/me/export"),
     (Method::PATCH, "/me"),
     (Method::PATCH, "/me/sessions/{id}"),
+    (Method::GET, "/me/sessions/{id}/export"),
+    (Method::GET, "/me/sessions/{id}/messages/{line}/prompt"),
+    (Method::GET, "/me/rooms/{id}/messages/{line}/prompt"),
     (Method::PUT, "/me/memories/{id}"),
     (Method::DELETE, "/me/memories/{id}"),
     (Method::PUT, "/me/check-ins/{id}"),
+    (Method::POST, "/me/personas"),
+    (Method::PATCH, "/me/personas/{id}"),
+    (Method::PUT, "/me/personas/{id}/picture"),
     (Method::POST, "/me/rooms/{id}/invite"),
     (Method::POST, "/api/characters"),
     (Method::POST, "/api/characters/read-card"),
+    (Method::POST, "/api/characters/read-lorebook"),
     (Method::GET, "/api/characters/id/{id}/card"),
+    (Method::GET, "/api/characters/id/{id}/text"),
     (Method::PATCH, "/api/characters/id/{id}"),
     (Method::PUT, "/api/characters/id/{id}/picture"),
     (Method::POST, "/api/chatroom/companions"),

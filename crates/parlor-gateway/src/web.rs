@@ -42,7 +42,7 @@ const API_PATHS: [&str; 6] = [
 ];
 /// The paths at which the page shows a view, as `web/src/lib/route.ts` parses them. `{id}` is a UUID; any other name
 /// in braces matches any segment.
-const VIEWS: [&str; 26] = [
+const VIEWS: [&str; 29] = [
     "/",
     "/worlds",
     "/worlds/{world}",
@@ -69,26 +69,35 @@ const VIEWS: [&str; 26] = [
     "/chat/{id}/{id}",
     "/chatroom",
     "/ops",
+    "/server",
+    "/server/new-world",
+    "/server/worlds/{world}",
 ];
 /// The length of a UUID with its hyphens.
 const UUID_CHARS: usize = 36;
 const CACHE_FOREVER: &str = "public, max-age=31536000, immutable";
 const REVALIDATE: &str = "no-cache";
 /// Only this origin's resources may be run, shown or fetched. Scripts insert markup through one named policy, that
-/// of the library which builds the page, and start their worker through another. Faces are drawn as `data:` images.
+/// of the library which builds the page, and start each of their two workers through another.
+/// Faces are drawn as `data:` images.
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; \
      img-src 'self' data: blob:; font-src 'self'; connect-src 'self'; base-uri 'none'; \
      form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; \
-     worker-src 'self'; trusted-types svelte-trusted-html parlor-worker";
+     worker-src 'self'; manifest-src 'self'; \
+     trusted-types svelte-trusted-html parlor-worker parlor-service-worker";
 
-/// Serves the page, or one of its files, if nothing else handles the path.
+/// Serves the page, or one of its files, if nothing else handles the path. An alias can't hide the page from a browser.
 pub(crate) async fn page_beneath(
     State(app): State<AppState>,
     request: Request,
     next: Next,
 ) -> Response {
     let asset = AssetRequest::of(&request);
-    let response = next.run(request).await;
+    let response = if asset.as_ref().is_some_and(AssetRequest::is_for_page) {
+        StatusCode::NOT_FOUND.into_response()
+    } else {
+        next.run(request).await
+    };
     let taken = response.status() != StatusCode::NOT_FOUND
         || response.extensions().get::<RouteLabel>().is_some();
     let Some(asset) = asset.filter(|_| !taken) else {
@@ -101,6 +110,15 @@ pub(crate) async fn page_beneath(
     found
 }
 
+/// Whether the page is a suitable response if nothing else matches.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PageFallback {
+    /// The client asks for HTML.
+    Wanted,
+    Acceptable,
+    Unwanted,
+}
+
 /// A request for the page or one of its files.
 struct AssetRequest {
     path: String,
@@ -109,8 +127,7 @@ struct AssetRequest {
     is_head: bool,
     /// The page has a view at this path.
     is_view: bool,
-    /// The page is an acceptable response if nothing else matches.
-    takes_page: bool,
+    fallback: PageFallback,
     accepts_gzip: bool,
     if_none_match: Option<HeaderValue>,
 }
@@ -127,15 +144,28 @@ impl AssetRequest {
         let path = request.uri().path();
         let is_view = is_view(path);
         let is_browser = lists(headers, &header::ACCEPT, |kind| kind == "text/html");
+        let fallback = if is_browser {
+            PageFallback::Wanted
+        } else if is_view && !lists(headers, &header::ACCEPT, is_json) {
+            PageFallback::Acceptable
+        } else {
+            PageFallback::Unwanted
+        };
         Some(Self {
             path: path.to_owned(),
             origin: preview::origin(headers),
             is_head,
             is_view,
-            takes_page: is_browser || is_view && !lists(headers, &header::ACCEPT, is_json),
+            fallback,
             accepts_gzip: lists(headers, &header::ACCEPT_ENCODING, |name| name == "gzip"),
             if_none_match: headers.get(header::IF_NONE_MATCH).cloned(),
         })
+    }
+
+    /// True for one of the page's files, and for a browser that opens one of its views.
+    fn is_for_page(&self) -> bool {
+        TABLE.contains_key(self.path.as_str())
+            || self.is_view && self.fallback == PageFallback::Wanted
     }
 
     async fn answer(mut self, app: &AppState) -> Option<(Response, &'static str)> {
@@ -145,7 +175,7 @@ impl AssetRequest {
             return Some((self.file(entry), "asset"));
         }
         let is_asset = self.path.starts_with(HASHED);
-        if !self.takes_page || is_asset {
+        if self.fallback == PageFallback::Unwanted || is_asset {
             return None;
         }
         if !self.is_view {
@@ -321,6 +351,7 @@ fn content_type(path: &str) -> &'static str {
         "jpg" => "image/jpeg",
         "woff2" => "font/woff2",
         "json" => "application/json",
+        "webmanifest" => "application/manifest+json",
         "txt" => "text/plain; charset=utf-8",
         _ => "application/octet-stream",
     }

@@ -1,4 +1,4 @@
-//! The worlds that come with Parlor, which an operator opens and closes while the server runs.
+//! The worlds that come with Parlor or were made on the page, which an operator opens and closes while the server runs.
 
 use crate::extract::Path;
 use crate::json::{List, Stage, TalkKind};
@@ -9,16 +9,16 @@ use crate::state::AppState;
 use axum::Json;
 use axum::extract::State;
 use axum::http::StatusCode;
-use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds};
+use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
 use serde::Serialize;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// A world that comes with Parlor.
+/// A world that comes with Parlor, or was made on the page.
 #[derive(Debug, Serialize, ToSchema)]
 #[schema(example = json!({
     "name": "hogwarts", "title": "Hogwarts", "about": "Witches and wizards, on their way between seven places.",
-    "stage": "map", "talk": "room", "open": false, "fixed": false
+    "stage": "map", "talk": "room", "open": false, "fixed": false, "own": false
 }))]
 pub(crate) struct BundledWorld {
     /// Its slug.
@@ -36,11 +36,13 @@ pub(crate) struct BundledWorld {
     open: bool,
     /// The server was started with a world of this name, which can't be closed.
     fixed: bool,
+    /// It was made on this server's page, and can be edited there.
+    own: bool,
 }
 
 /// The worlds that come with Parlor
 ///
-/// For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
+/// The worlds that were made on the page follow them. For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
 #[utoipa::path(get, path = "/api/bundled-worlds", tag = "worlds",
     responses((status = 200, body = List<BundledWorld>, description = "All of them."), OperatorErrors))]
 pub(crate) async fn bundled_worlds(
@@ -51,19 +53,26 @@ pub(crate) async fn bundled_worlds(
         return Json(List::whole(Vec::new()));
     };
     let items = bundled.list().await.into_iter();
-    let items = items.map(|(world, state)| BundledWorld {
-        name: world.name.to_string(),
-        title: world.title.clone(),
-        about: world.about.clone(),
-        stage: Stage::of(&world),
-        talk: TalkKind::of(&world),
-        open: state != BundledState::Closed,
-        fixed: state == BundledState::Fixed,
-    });
+    let items = items.map(
+        |OpenableWorld {
+             world,
+             state,
+             is_own,
+         }| BundledWorld {
+            name: world.name.to_string(),
+            title: world.title.clone(),
+            about: world.about.clone(),
+            stage: Stage::of(&world),
+            talk: TalkKind::of(&world),
+            open: state != BundledState::Closed,
+            fixed: state == BundledState::Fixed,
+            own: is_own,
+        },
+    );
     Json(items.collect())
 }
 
-/// Open a world that comes with Parlor
+/// Open a world that comes with Parlor, or was made on the page
 ///
 /// It runs from now on, also after a restart with the same worlds named. For operators.
 #[utoipa::path(put, path = "/api/bundled-worlds/{world}", tag = "worlds",

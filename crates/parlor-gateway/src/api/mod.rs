@@ -27,6 +27,7 @@ pub(crate) mod search;
 pub(crate) mod talk;
 pub(crate) mod travel;
 pub(crate) mod v1;
+pub(crate) mod world_files;
 pub(crate) mod worlds;
 
 use crate::problem::{Problem, excerpt};

@@ -8,7 +8,7 @@ use super::accounts::{backend, guests, sign_in};
 use super::bots::{directory, programs};
 use super::chat::operations as of_chat;
 use super::chat::recalled::recalled;
-use super::chat::{self, check_ins, entries, memories, sessions};
+use super::chat::{self, check_ins, entries, memories, personas, sessions};
 use super::companions::{self, team};
 use super::operations::health::{self, Vitals};
 use super::operations::{
@@ -18,9 +18,12 @@ use super::operations::{
 use super::rooms::operations as of_room;
 use super::rooms::{self, members};
 use super::talk::handlers as talk;
+use super::talk::prompt::prompt_behind;
+use super::world_files::drafting;
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
-    facts, feeds, knows, lists, look, messages, playthroughs, profile, search, travel, worlds,
+    facts, feeds, knows, lists, look, messages, playthroughs, profile, search, travel, world_files,
+    worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -81,9 +84,11 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(sign_ins::end_one))
         // Chat
         .routes(routes!(sessions::my_sessions))
+        .routes(routes!(chat::closed_worlds::closed_worlds))
         .routes(served_by(get(talk::lines), routes!(of_chat::session_messages)))
         .routes(served_by(patch(talk::change), routes!(of_chat::rename_session)))
         .routes(served_by(delete(talk::delete), routes!(of_chat::delete_session)))
+        .routes(routes!(sessions::files::export_session))
         .routes(routes!(sessions::admin::sessions_of))
         .routes(routes!(sessions::admin::messages_of))
         .routes(routes!(chat::search::search_own_talks))
@@ -92,8 +97,13 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(entries::change_entry, entries::delete_entry))
         .routes(served_by(get(recalled), routes!(of_chat::recalled_in_session)))
         .routes(served_by(get(recalled), routes!(of_room::recalled_in_room)))
+        .routes(served_by(get(prompt_behind), routes!(of_chat::prompt_in_session)))
+        .routes(served_by(get(prompt_behind), routes!(of_room::prompt_in_room)))
         .routes(routes!(check_ins::my_check_ins))
         .routes(routes!(check_ins::allow_check_ins, check_ins::end_check_ins))
+        .routes(routes!(personas::my_personas, personas::add_persona))
+        .routes(routes!(personas::change_persona, personas::delete_persona))
+        .routes(routes!(personas::persona_picture, personas::change_persona_picture, personas::delete_persona_picture))
         // Rooms
         .routes(routes!(rooms::list_rooms, rooms::make_room))
         .routes(routes!(rooms::read_room))
@@ -183,6 +193,33 @@ pub(crate) fn model_trials() -> OpenApiRouter<AppState> {
         .routes(routes!(model::test_model))
 }
 
+/// The editor for worlds. Its uploads and trials may take longer than other requests.
+pub(crate) fn world_editor() -> OpenApiRouter<AppState> {
+    OpenApiRouter::new()
+        .routes(routes!(
+            world_files::list_world_files,
+            world_files::create_world
+        ))
+        .routes(routes!(world_files::upload_world))
+        .routes(routes!(world_files::world_schema))
+        .routes(routes!(
+            world_files::read_world_file,
+            world_files::save_world_file,
+            world_files::remove_world
+        ))
+        .routes(routes!(world_files::earlier_world_file))
+        .routes(routes!(world_files::check_world_draft))
+        .routes(routes!(world_files::try_world_draft))
+        .routes(routes!(world_files::attach_to_world))
+        .routes(routes!(world_files::download_world))
+        .routes(routes!(drafting::estimate_draft))
+        .routes(routes!(drafting::list_drafts, drafting::begin_draft))
+        .routes(routes!(drafting::read_draft, drafting::discard_draft))
+        .routes(routes!(drafting::run_draft))
+        .routes(routes!(drafting::stop_draft))
+        .routes(routes!(drafting::lock_part, drafting::unlock_part))
+}
+
 /// The characters that people chat with: the role `characters`.
 pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
     use super::chat::characters;
@@ -196,6 +233,8 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
         .routes(routes!(characters::gallery_character))
         .routes(routes!(characters::create_character))
         .routes(routes!(characters::cards::read_card))
+        .routes(routes!(characters::cards::read_lorebook))
+        .routes(routes!(characters::cards::card_text))
         .routes(routes!(characters::cards::download_card))
         .routes(routes!(
             characters::gallery_details,
@@ -212,6 +251,7 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
 pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
     OpenApiRouter::new()
         .routes(routes!(sessions::begin_session))
+        .routes(routes!(sessions::files::import_session))
         .routes(served_by(post(talk::say), routes!(of_chat::say)))
         .routes(served_by(post(talk::stop), routes!(of_chat::stop_answer)))
         .routes(served_by(
@@ -285,7 +325,9 @@ mod tests {
             "/api/characters/id/{id}",
             "/api/characters/id/{id}/card",
             "/api/characters/id/{id}/picture",
+            "/api/characters/id/{id}/text",
             "/api/characters/read-card",
+            "/api/characters/read-lorebook",
             "/characters",
             "/characters/id/{id}",
         ];

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jsonwebtoken::EncodingKey;
-use parlor_model::private;
+use parlor_os::private;
 use parlor_ports::accounts::PublicKey;
 use ring::pkcs8::Document;
 use ring::rand::SystemRandom;
@@ -122,7 +122,6 @@ fn refused(path: &Path, why: &str) -> io::Error {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::os::unix::fs::{MetadataExt, PermissionsExt};
 
     #[test]
     fn a_key_is_created_once_and_readable_only_by_its_owner() {
@@ -131,8 +130,8 @@ mod tests {
         let first = SigningKey::load_or_make(&place).unwrap();
         let again = SigningKey::load_or_make(&place).unwrap();
         assert_eq!(first.public(), again.public());
-        let mode = std::fs::metadata(place.join(FILE)).unwrap().mode();
-        assert_eq!(mode & 0o777, private::FILE);
+        let path = place.join(FILE);
+        assert!(!private::is_open_to_others(&path, &path.metadata().unwrap()).unwrap());
         let files = std::fs::read_dir(&place).unwrap().count();
         assert_eq!(files, 1);
         let other = SigningKey::load_or_make(directory.path()).unwrap();
@@ -151,14 +150,23 @@ mod tests {
     }
 
     #[test]
-    fn a_key_file_that_is_readable_by_others_or_invalid_is_refused() {
+    #[cfg(unix)]
+    fn a_key_file_that_is_readable_by_others_is_refused() {
+        use std::os::unix::fs::PermissionsExt;
+
         let directory = tempfile::tempdir().unwrap();
         SigningKey::load_or_make(directory.path()).unwrap();
         let path = directory.path().join(FILE);
         std::fs::set_permissions(&path, PermissionsExt::from_mode(0o644)).unwrap();
         let error = SigningKey::load_or_make(directory.path()).unwrap_err();
         assert!(error.to_string().contains("chmod 600"), "{error}");
-        std::fs::set_permissions(&path, PermissionsExt::from_mode(0o600)).unwrap();
+    }
+
+    #[test]
+    fn an_invalid_key_file_is_refused() {
+        let directory = tempfile::tempdir().unwrap();
+        SigningKey::load_or_make(directory.path()).unwrap();
+        let path = directory.path().join(FILE);
         std::fs::write(&path, "-----BEGIN PRIVATE KEY-----\nAAAA\n").unwrap();
         let error = SigningKey::load_or_make(directory.path()).unwrap_err();
         assert!(error.to_string().contains("no Ed25519 key"), "{error}");

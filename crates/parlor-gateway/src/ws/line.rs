@@ -192,7 +192,7 @@ pub(crate) fn with_help<Lines: IntoIterator<Item = NamedRoomLine>>(
 impl From<ShownLine> for LineShape {
     fn from(ShownLine { named, help }: ShownLine) -> Self {
         let line = &named.line;
-        Self::new(line, (line.fallback, line.at, help))
+        Self::new(line, (line.fallback, line.said_at(), help))
     }
 }
 
@@ -212,7 +212,7 @@ impl From<ShownLine> for RoomLineShape {
             line.whisper,
             audience,
             line.fallback,
-            line.at,
+            line.said_at(),
             help,
             passes_on,
             None,
@@ -233,13 +233,13 @@ impl RoomLineShape {
 
 impl ExportedLine {
     pub(crate) fn of(line: &RoomLine) -> Self {
-        Self::new(line, (line.fallback, line.at))
+        Self::new(line, (line.fallback, line.said_at()))
     }
 }
 
 impl LineFrame {
     pub(crate) fn of(talk: ConversationId, line: &RoomLine) -> Self {
-        let mut frame = Self::new(line, (talk.0, line.fallback, frame_time(line.at)));
+        let mut frame = Self::new(line, (talk.0, line.fallback, frame_time(line.said_at())));
 
         // A frame has either all four of these fields or none.
         let changes = &line.changes;

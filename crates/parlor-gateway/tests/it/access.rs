@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 #[tokio::test]
 async fn the_tests_over_all_routes_cover_every_path() {
     let (_, options) = house();
-    let (router, _) = ws::gateway(options).await;
+    let router = ws::with_talks(options).routes_now();
     let walked = [document(&router).await, undocumented()];
     let walked: BTreeSet<_> = walked
         .iter()

@@ -234,9 +234,12 @@ async fn every_route_of_the_api_is_documented() {
         [
             "DELETE /api/bundled-worlds/{world}",
             "DELETE /api/characters/id/{id}",
+            "DELETE /api/drafts/{world}",
+            "DELETE /api/drafts/{world}/locks/{part}",
             "DELETE /api/faults",
             "DELETE /api/faults/{kind}",
             "DELETE /api/model",
+            "DELETE /api/world-files/{world}",
             "DELETE /api/worlds/{world}/characters/{slug}",
             "DELETE /api/worlds/{world}/facts/{id}",
             "DELETE /api/worlds/{world}/players/{player}/facts/{id}",
@@ -244,6 +247,8 @@ async fn every_route_of_the_api_is_documented() {
             "DELETE /me/check-ins/{id}",
             "DELETE /me/memories/{id}",
             "DELETE /me/memories/{id}/entries/{entry}",
+            "DELETE /me/personas/{id}",
+            "DELETE /me/personas/{id}/picture",
             "DELETE /me/playthroughs/{world}",
             "DELETE /me/playthroughs/{world}/saves/{name}",
             "DELETE /me/rooms/{id}",
@@ -264,6 +269,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/characters/id/{id}",
             "GET /api/characters/id/{id}/card",
             "GET /api/characters/id/{id}/picture",
+            "GET /api/characters/id/{id}/text",
             "GET /api/characters/{character}/journey",
             "GET /api/chatroom/companions",
             "GET /api/chatroom/conversation/{id}",
@@ -276,6 +282,8 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/conversations/{id}/messages",
             "GET /api/dead-letters",
             "GET /api/directory",
+            "GET /api/drafts",
+            "GET /api/drafts/{world}",
             "GET /api/events",
             "GET /api/faults",
             "GET /api/feeds/{name}",
@@ -296,6 +304,11 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/trends",
             "GET /api/usage",
             "GET /api/usage/people",
+            "GET /api/world-files",
+            "GET /api/world-files/{world}",
+            "GET /api/world-files/{world}/archive",
+            "GET /api/world-files/{world}/versions/{number}",
+            "GET /api/world-schema",
             "GET /api/worlds",
             "GET /api/worlds/{world}",
             "GET /api/worlds/{world}/bonds",
@@ -319,20 +332,26 @@ async fn every_route_of_the_api_is_documented() {
             "GET /me",
             "GET /me/cases/{world}",
             "GET /me/check-ins",
+            "GET /me/closed-worlds",
             "GET /me/export",
             "GET /me/memories/{id}",
             "GET /me/memories/{id}/entries",
+            "GET /me/personas",
+            "GET /me/personas/{id}/picture",
             "GET /me/playthroughs/{world}",
             "GET /me/rooms",
             "GET /me/rooms/{id}",
             "GET /me/rooms/{id}/events",
             "GET /me/rooms/{id}/gossip",
             "GET /me/rooms/{id}/messages",
+            "GET /me/rooms/{id}/messages/{line}/prompt",
             "GET /me/rooms/{id}/messages/{line}/recalled",
             "GET /me/search",
             "GET /me/sessions",
             "GET /me/sessions/{id}/events",
+            "GET /me/sessions/{id}/export",
             "GET /me/sessions/{id}/messages",
+            "GET /me/sessions/{id}/messages/{line}/prompt",
             "GET /me/sessions/{id}/messages/{line}/recalled",
             "GET /me/sign-ins",
             "GET /me/usage",
@@ -345,6 +364,7 @@ async fn every_route_of_the_api_is_documented() {
             "PATCH /api/worlds/{world}",
             "PATCH /me",
             "PATCH /me/memories/{id}/entries/{entry}",
+            "PATCH /me/personas/{id}",
             "PATCH /me/rooms/{id}",
             "PATCH /me/rooms/{id}/members/{seat}",
             "PATCH /me/rooms/{id}/messages/{line}",
@@ -354,6 +374,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/characters",
             "POST /api/characters/import",
             "POST /api/characters/read-card",
+            "POST /api/characters/read-lorebook",
             "POST /api/chatroom/companions",
             "POST /api/chatroom/generate",
             "POST /api/chatroom/mark-read",
@@ -363,6 +384,10 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/conversations/{id}/close",
             "POST /api/dead-letters/drop",
             "POST /api/dead-letters/replay",
+            "POST /api/draft-estimates",
+            "POST /api/drafts",
+            "POST /api/drafts/{world}/run",
+            "POST /api/drafts/{world}/stop",
             "POST /api/invitations/preview",
             "POST /api/model/discover",
             "POST /api/model/estimate",
@@ -371,6 +396,11 @@ async fn every_route_of_the_api_is_documented() {
             "POST /api/roles/{id}/start",
             "POST /api/roles/{id}/stop",
             "POST /api/tokens",
+            "POST /api/world-files",
+            "POST /api/world-files/{world}/check",
+            "POST /api/world-files/{world}/files",
+            "POST /api/world-files/{world}/try",
+            "POST /api/world-uploads",
             "POST /api/worlds/{world}/conversations",
             "POST /api/worlds/{world}/facts",
             "POST /api/worlds/{world}/look",
@@ -385,6 +415,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/cases/{world}/accusation",
             "POST /me/memories/{id}/entries",
             "POST /me/password/check",
+            "POST /me/personas",
             "POST /me/playthroughs/{world}/saves/{name}/load",
             "POST /me/rooms",
             "POST /me/rooms/join",
@@ -397,6 +428,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/rooms/{id}/messages/{line}/regenerate",
             "POST /me/rooms/{id}/stop",
             "POST /me/sessions",
+            "POST /me/sessions/import",
             "POST /me/sessions/{id}/characters",
             "POST /me/sessions/{id}/false-alarm",
             "POST /me/sessions/{id}/invite",
@@ -413,14 +445,17 @@ async fn every_route_of_the_api_is_documented() {
             "PUT /api/bundled-worlds/{world}",
             "PUT /api/characters/id/{id}/picture",
             "PUT /api/chatroom/team",
+            "PUT /api/drafts/{world}/locks/{part}",
             "PUT /api/faults/{kind}",
             "PUT /api/model",
             "PUT /api/model/limits",
+            "PUT /api/world-files/{world}",
             "PUT /api/worlds/{world}/own-life",
             "PUT /api/worlds/{world}/players/{player}/date",
             "PUT /me/check-ins/{id}",
             "PUT /me/memories/{id}",
             "PUT /me/password",
+            "PUT /me/personas/{id}/picture",
             "PUT /me/playthroughs/{world}/saves/{name}",
         ]
     );
@@ -469,15 +504,16 @@ async fn every_operation_answers_as_documented() {
             // No world here has chat.
             || ["/characters/id/", "/memories/", "/check-ins/"].iter().any(|part| operation.path.contains(part))
             || good.text.contains("no_talks_here")
-            // No fact or save has that name, no world here is a mystery, and Marla is no game's backend.
-            || ["unknown_fact", "unknown_save", "no_mystery", "not_a_backend"].iter().any(|code| good.text.contains(code))
+            // No fact, save or persona has that name, no world here is a mystery, and Marla is no game's backend.
+            || ["unknown_fact", "unknown_save", "unknown_persona", "no_mystery", "not_a_backend"].iter().any(|code| good.text.contains(code))
             // Fault injection is not enabled.
             || (operation.path.starts_with("/api/faults") && operation.method != "GET")
             // This house has no rooms, and its worlds are fixed.
             || operation.path.starts_with("/me/rooms")
+            || ["no_rooms_here", "no_editor"].iter().any(|code| good.text.contains(code))
             || ["/me/sessions/{id}/characters", "/me/sessions/{id}/invite"].contains(&operation.path.as_str())
             || ["/api/invitations/preview", "/api/bundled-worlds/{world}"].contains(&operation.path.as_str())
-            || (["/api/characters", "/api/characters/read-card"].contains(&operation.path.as_str()) && operation.method == "POST")
+            || (["/api/characters", "/api/characters/read-card", "/api/characters/read-lorebook"].contains(&operation.path.as_str()) && operation.method == "POST")
             || good.status.is_success();
         assert!(
             expected,

@@ -77,6 +77,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
             aliases: aliases.iter().map(|alias| (*alias).to_owned()).collect(),
             ..Trigger::default()
         },
+        edition: Default::default(),
         schedule: None,
         faults: Vec::new(),
         routing: Routing {
@@ -388,6 +389,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         chat_endpoint: true,
         rooms: None,
         bundled_worlds: None,
+        world_editor: None,
         upstreams: Upstreams::default(),
         bots: house.clone(),
         shutdown: CancellationToken::new(),

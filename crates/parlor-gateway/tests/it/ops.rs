@@ -237,6 +237,7 @@ async fn the_ops_setting_decides_who_may_operate_the_server() {
         assert_eq!(process, (&shown, code.is_some()), "{rachel}");
         let world = get(&app, "/api/worlds/friends").await.json();
         assert_eq!(world["mayOperate"], code.is_none());
+        assert_eq!(world["mayOperateServer"], code.is_none());
     }
 }
 

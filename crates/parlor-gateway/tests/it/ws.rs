@@ -124,6 +124,10 @@ impl Chat for FakeChat {
         Err(ChatError::Impossible("the fake chat has no commands"))
     }
 
+    async fn count_import(&self, _: Uuid, _: u64) -> Result<(), ChatError> {
+        Ok(())
+    }
+
     async fn count_line(&self, _: Uuid) -> Result<(), ChatError> {
         Ok(())
     }
@@ -212,16 +216,19 @@ fn for_people() -> Worlds {
 
 /// Such a gateway: its router, and where it listens.
 pub(crate) async fn gateway(options: GatewayOptions) -> (Router, String) {
-    let options = GatewayOptions {
-        worlds: for_people(),
-        chat: Some(Arc::new(FakeChat::default())),
-        ..options
-    };
-    let router = Gateway::new(options).router();
+    let router = with_talks(options).router();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
     tokio::spawn(serve(listener, router.clone(), CancellationToken::new()));
     (router, address)
+}
+
+pub(crate) fn with_talks(options: GatewayOptions) -> Gateway {
+    Gateway::new(GatewayOptions {
+        worlds: for_people(),
+        chat: Some(Arc::new(FakeChat::default())),
+        ..options
+    })
 }
 
 fn listener(house: &Arc<House>, chat: Arc<FakeChat>, limits: ChatLimits) -> RoleListener {

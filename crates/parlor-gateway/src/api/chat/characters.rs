@@ -2,6 +2,7 @@
 
 pub(crate) mod cards;
 mod draft;
+mod text;
 
 use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
@@ -92,11 +93,17 @@ pub(crate) struct GalleryList {
 
 impl GalleryCharacter {
     /// The character as shown to `person`, or to an anonymous caller, who must be allowed to see it.
-    fn seen_by(person: Option<&Person>, world: &World, character: &Character) -> Self {
+    fn seen_by(
+        app: &AppState,
+        person: Option<&Person>,
+        world: &World,
+        character: &Character,
+    ) -> Self {
         let own = person.is_some_and(|person| Viewer::from(person.clone()).owns(character));
         let name = person.and_then(|person| person.name.as_deref());
         let greeted = [name.unwrap_or(NAMELESS).into()];
-        let greetings = character.greetings(&greeted).into_iter();
+        let moment = world.greeting_at(app.clock.now());
+        let greetings = character.greetings(&greeted, moment).into_iter();
         let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
         Self {
@@ -106,7 +113,7 @@ impl GalleryCharacter {
             world: world.name.to_string(),
             likes: character.likes.clone(),
             catchphrases: character.catchphrases.clone(),
-            greeting: character.first_words(&greeted),
+            greeting: character.first_words(&greeted, moment),
             greetings: greetings
                 .map(|(number, text)| NumberedGreeting { number, text })
                 .collect(),
@@ -172,7 +179,7 @@ pub(crate) async fn gallery(
     let page = rest.by_ref().take(limit);
     let items = page.map(|(world, character)| GalleryCharacter {
         system_prompt: None,
-        ..GalleryCharacter::seen_by(Some(&person), world, character)
+        ..GalleryCharacter::seen_by(&app, Some(&person), world, character)
     });
     let items = items.collect();
     let next_cursor = rest.next().map(|_| (skip + limit).to_string());
@@ -192,7 +199,7 @@ pub(crate) async fn gallery_character(
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let (world, character) = visible(&person, &app, &id)?;
-    let shape = GalleryCharacter::seen_by(Some(&person), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character);
     Ok(Json(shape))
 }
 
@@ -212,7 +219,7 @@ pub(crate) async fn gallery_details(
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let person = person.map(|NamedPerson(person)| person);
     let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    let shape = GalleryCharacter::seen_by(person.as_ref().ok(), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, person.as_ref().ok(), &world, &character);
     Ok(Json(shape))
 }
 
@@ -265,15 +272,14 @@ pub(crate) async fn create_character(
 ) -> Result<Response, Problem> {
     person.require_account()?;
     draft.check()?;
-    if draft.name.is_none() || draft.system_prompt.is_none() && draft.whole_card.is_none() {
+    if !draft.is_complete() {
         return Err(nameless());
     }
     let world = world_of(&app, draft.world.as_deref())?;
     let own = json!({ "likes": [], "owner": person.account.0, "visibility": Visibility::Private });
     let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
-    let mut card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
-    draft.write(&mut card);
-    let card = read(&card)?;
+    let card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
+    let card = draft.applied_to(&card.to_string())?;
     check_fit(&app, &world, &card).await?;
     check_likeness(&world, &card, None)?;
     let options = ImportOptions {
@@ -289,7 +295,7 @@ pub(crate) async fn create_character(
     app.director.look_for_newcomers(&world.name).await;
     tracing::info!(world.name = %world.name, "somebody made a character");
     let character = world.newcomer(made.slug, made.address, &card);
-    let shape = GalleryCharacter::seen_by(Some(&person), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character);
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
@@ -319,7 +325,7 @@ fn check_likeness(world: &World, card: &Card, own: Option<&Slug>) -> Result<(), 
 fn taken(visibility: Visibility) -> Problem {
     let why = match visibility {
         Visibility::Public => {
-            "somebody in this world has this name: keep the character private or unlisted, or make one with \
+            "somebody in this world has this name: keep the character private or unlisted, or choose \
              another name"
         }
         Visibility::Unlisted | Visibility::Private => {
@@ -388,21 +394,20 @@ async fn change(
     for _ in 0..CHANGE_TRIES_MAX {
         let kept = store.kept_card(of, who).await?;
         let kept = kept.ok_or_else(|| unknown(who.as_str()))?;
-        let mut card = serde_json::from_str(&kept.card).map_err(|_| Problem::internal())?;
-        let before = read(&card)?.own();
-        if before.owner != Some(person.account.0) {
+        let before = read(&kept.card)?;
+        if before.own().owner != Some(person.account.0) {
             return Err(unknown(who.as_str()));
         }
 
-        draft.write(&mut card);
-        let card = read(&card)?;
-        if draft.changes_persona() {
+        let card = draft.applied_to(&kept.card)?;
+        if draft.changes_persona(&before) {
             check_fit(app, &world, &card).await?;
         }
 
         let visibility = card.own().visibility;
-        let becomes_public = visibility == Visibility::Public && before.visibility != visibility;
-        let address = if becomes_public {
+        let becomes_public =
+            visibility == Visibility::Public && before.own().visibility != visibility;
+        let address = if becomes_public || card.name() != before.name() {
             check_likeness(&world, &card, Some(who))?;
             let importer = CardImporter::new(&**store, &world);
             let address = importer.address_of(who, &kept.address, &card).await;
@@ -426,7 +431,7 @@ async fn change(
         };
 
         if put(app, &entry, kept.version, visibility).await? {
-            let shape = GalleryCharacter::seen_by(Some(person), &world, &changed);
+            let shape = GalleryCharacter::seen_by(app, Some(person), &world, &changed);
             return Ok(Json(shape));
         }
     }
@@ -465,11 +470,8 @@ pub(crate) async fn change_character(
 ) -> Result<Json<GalleryCharacter>, Problem> {
     draft.check()?;
     let (world, character) = owned(&person, &app, &id)?;
-    let name = draft.name.take();
-    if name.is_some_and(|name| name.trim() != character.name) {
-        let detail = "a name can't be changed: make another character";
-        return Err(Problem::refused("invalid_character", detail));
-    }
+    // The card may spell the same name differently, and that is not a change.
+    draft.name.take_if(|name| name.trim() == character.name);
     change(&person, &app, (world, character), &draft, None).await
 }
 

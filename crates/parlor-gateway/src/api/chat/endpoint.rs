@@ -21,8 +21,7 @@ use axum::extract::{FromRef, State};
 use axum::http::{HeaderMap, Method};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
-use parlor_model::nameless::NAMELESS;
-use parlor_model::room::TalkSetup;
+use parlor_model::room::{TalkOptions, TalkSetup};
 use parlor_model::session::character_id;
 use parlor_model::{Clock, ConversationId};
 use parlor_ports::chat::{Chat, ChatError, SessionChoice};
@@ -174,13 +173,19 @@ impl ChatEndpoint {
         })?;
 
         let choice = match &query.session {
-            None => SessionChoice::New(ConversationId((self.ids)()), TalkSetup::default()),
+            None => {
+                let setup = TalkSetup {
+                    title: None,
+                    options: TalkOptions::greeted_by(&*partner.character),
+                };
+                SessionChoice::New(ConversationId((self.ids)()), setup)
+            }
             Some(session) => SessionChoice::Resume {
                 session: session.parse().map_err(|_| CloseReason::UNKNOWN)?,
                 after: query.after.as_deref().and_then(|id| id.parse().ok()),
             },
         };
-        let greeted = [visitor.name.as_deref().unwrap_or(NAMELESS).into()];
+        let name = visitor.name.clone();
         let pieces = matches!(query.stream.as_deref(), Some("1" | "true"));
         let joined = door.talks.join_chat(visitor, &partner, choice, pieces);
         let joined = joined.await.map_err(refusal)?;
@@ -189,9 +194,7 @@ impl ChatEndpoint {
         if access_log::may_log() {
             tracing::info!(session = %session.id, character.slug = %session.character, "a client joined a session");
         }
-        let greeting = partner
-            .character
-            .greeting(session.options.greeting, &greeted);
+        let greeting = session.greeting(&partner.world, &partner.character, name.as_deref());
         let first = ServerFrame::Connection {
             message: "Connected to chat",
             session_id: session.id,

@@ -4,6 +4,7 @@
 use super::notebook::EntryList;
 use crate::api::talk::answer::AnsweredLine;
 use crate::api::talk::options::TalkWish;
+use crate::api::talk::prompt::PromptShape;
 use crate::api::talk::requests::{AfterLine, AnswerOptions, LineChange, RoomNewcomer};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
 use crate::openapi::errors::{IdErrors, SessionErrors};
@@ -53,13 +54,13 @@ pub(crate) struct LinesQuery {
     ))]
 pub(crate) async fn session_messages() {}
 
-/// Rename a talk of yours, or change its greeting or its note
+/// Rename a talk of yours, or change its greeting, its note or your persona
 #[utoipa::path(patch, path = "/me/sessions/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the session.")),
     request_body(content = TalkWish),
     responses(
         (status = 200, body = SessionShape),
-        (status = 404, description = "`unknown_session`"),
+        (status = 404, description = "`unknown_session`, `unknown_persona`"),
         (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
         IdErrors,
     ))]
@@ -211,6 +212,19 @@ pub(crate) async fn branch_session() {}
     params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses((status = 200, body = EntryList), (status = 404, description = "`unknown_session`"), IdErrors))]
 pub(crate) async fn recalled_in_session() {}
+
+/// The prompt behind an answer in a chat
+///
+/// It is built anew, for an answer to you. A part's text is included only if you may read all of it.
+#[utoipa::path(get, path = "/me/sessions/{id}/messages/{line}/prompt", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the session."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    responses(
+        (status = 200, body = PromptShape),
+        (status = 404, description = "`unknown_session`, `unknown_line`, `unknown_character`, `no_rooms_here`"),
+        (status = 422, description = "`impossible` (the line is not an answer to you)"),
+        IdErrors,
+    ))]
+pub(crate) async fn prompt_in_session() {}
 
 /// Invite a person to a chat
 ///

@@ -91,7 +91,7 @@ pub(crate) async fn metrics(State(vitals): State<Vitals>, headers: HeaderMap) ->
 
 /// The process is alive.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
-#[schema(example = json!({"status": "ok", "role": "gateway", "version": "0.1.0"}))]
+#[schema(example = json!({"status": "ok", "role": "gateway", "version": "0.2.0"}))]
 pub(crate) struct Health {
     /// Always `ok`.
     pub(crate) status: &'static str,

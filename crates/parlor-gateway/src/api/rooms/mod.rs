@@ -32,7 +32,7 @@ use parlor_talks::{RoomCast, TalkError};
         (status = 201, body = RoomShape, description = "The room, with `invite` and `link`."),
         (status = 403, description = "`account_required`, `not_admin`"),
         (status = 404,
-            description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`"),
+            description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`, `unknown_persona`"),
         (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
         (status = 422, description = "`invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`"),
         (status = 429, description = "`too_fast`"),
@@ -43,7 +43,7 @@ pub(crate) async fn make_room(
     JsonBody(mut request): JsonBody<RoomRequest>,
 ) -> Result<(StatusCode, Json<RoomShape>), Problem> {
     let owner = app.talks.visitor(person.account.0).await?;
-    let choices = request.take_choices();
+    let choices = request.take_choices(&app.talks, owner.account).await?;
     let cast = match (request.characters, request.conversation, request.place) {
         (Some(wanted), None, None) => RoomCast::Characters(wanted),
         (None, Some(id), None) => {

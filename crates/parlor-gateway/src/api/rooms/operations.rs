@@ -4,6 +4,7 @@
 use crate::api::chat::notebook::EntryList;
 use crate::api::talk::answer::AnsweredRoomLine;
 use crate::api::talk::options::TalkWish;
+use crate::api::talk::prompt::PromptShape;
 use crate::api::talk::requests::{
     AfterRoomLine, LineChange, RoomLinesQuery, RoomNewcomer, SaidRoomLine,
 };
@@ -12,13 +13,15 @@ use crate::openapi::errors::{IdErrors, RoomErrors};
 use crate::ws::line::{RoomLineList, RoomLineShape};
 
 /// Rename a room that you made, or change its greeting or its note
+///
+/// Every person in a room may also choose their own `persona` here.
 #[utoipa::path(patch, path = "/me/rooms/{id}", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room.")),
     request_body(content = TalkWish),
     responses(
         (status = 200, body = RoomShape),
         (status = 403, description = "`not_owner`"),
-        (status = 404, description = "`unknown_room`, `no_rooms_here`"),
+        (status = 404, description = "`unknown_room`, `no_rooms_here`, `unknown_persona`"),
         (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
         (status = 429, description = "`too_fast`"),
         IdErrors,
@@ -180,6 +183,19 @@ pub(crate) async fn dismiss_room_alarm() {}
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
     responses((status = 200, body = EntryList), (status = 404, description = "`unknown_room`"), IdErrors))]
 pub(crate) async fn recalled_in_room() {}
+
+/// The prompt behind an answer in a room
+///
+/// It is built anew, for an answer to you. A part's text is included only if you may read all of it.
+#[utoipa::path(get, path = "/me/rooms/{id}/messages/{line}/prompt", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the answer.")),
+    responses(
+        (status = 200, body = PromptShape),
+        (status = 404, description = "`unknown_room`, `unknown_line`, `unknown_character`, `no_rooms_here`"),
+        (status = 422, description = "`impossible` (the line is not an answer to you)"),
+        IdErrors,
+    ))]
+pub(crate) async fn prompt_in_room() {}
 
 /// Make a new invitation
 ///

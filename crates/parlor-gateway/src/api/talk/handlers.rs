@@ -66,7 +66,8 @@ pub(crate) async fn change(
         door.talks.find(account, talk).await?;
         return Err(TalkWish::nothing_to_change());
     }
-    let changed = door.talks.change(account, talk, request.into()).await?;
+    let change = request.into_change(&door.talks, account).await?;
+    let changed = door.talks.change(account, talk, change).await?;
     talk_json(&door, &person, changed).await
 }
 

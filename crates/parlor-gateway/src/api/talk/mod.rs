@@ -8,6 +8,7 @@ pub(crate) mod door;
 pub(crate) mod encoder;
 pub(crate) mod handlers;
 pub(crate) mod options;
+pub(crate) mod prompt;
 pub(crate) mod request;
 pub(crate) mod requests;
 pub(crate) mod room_frames;

@@ -1,5 +1,6 @@
 //! The title and the options of a talk as JSON: what its owner may choose, and what its members see of that.
 
+use crate::extract::parse_id;
 use crate::problem::Problem;
 use crate::ws::line::ExportedLine;
 use chrono::{DateTime, Utc};
@@ -7,22 +8,25 @@ use parlor_model::room::{Room, TalkChange, TalkOptions};
 use parlor_model::talk_options::TalkChoices;
 use parlor_model::text::without_invisible;
 use parlor_model::{Session, World};
+use parlor_talks::{TalkResult, Talks};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use uuid::Uuid;
 
-/// Takes the choices out of a request that begins a talk.
+/// Takes the choices out of a request with which `$owner` begins a talk.
 macro_rules! choices {
-    ($request:expr) => {
-        TalkChoices {
+    ($request:expr, $talks:expr, $owner:expr) => {
+        Ok(TalkChoices {
             changeable: TalkChange {
                 title: $request.title.take(),
                 greeting: $request.greeting,
+                kept_greeting: None,
                 note: $request.note.take(),
                 shares_story: None,
+                persona: Some($talks.persona_choice($owner, $request.persona).await?),
             },
             is_blank: $request.blank.unwrap_or_default(),
-        }
+        })
     };
 }
 
@@ -44,11 +48,17 @@ pub(crate) struct NewSession {
     note: Option<String>,
     /// True: begin without what the character knows from other talks. Nothing is erased.
     blank: Option<bool>,
+    /// The id of the persona that you appear as. Without one, you are yourself.
+    persona: Option<Uuid>,
 }
 
 impl NewSession {
-    pub(crate) fn take_choices(&mut self) -> TalkChoices {
-        choices!(self)
+    pub(crate) async fn take_choices(
+        &mut self,
+        talks: &Talks,
+        owner: Uuid,
+    ) -> TalkResult<TalkChoices> {
+        choices!(self, talks, owner)
     }
 }
 
@@ -74,11 +84,17 @@ pub(crate) struct RoomRequest {
     note: Option<String>,
     /// True: begin without what the characters know from other talks. Nothing is erased.
     blank: Option<bool>,
+    /// The id of the persona that you appear as. Without one, you are yourself.
+    persona: Option<Uuid>,
 }
 
 impl RoomRequest {
-    pub(crate) fn take_choices(&mut self) -> TalkChoices {
-        choices!(self)
+    pub(crate) async fn take_choices(
+        &mut self,
+        talks: &Talks,
+        owner: Uuid,
+    ) -> TalkResult<TalkChoices> {
+        choices!(self, talks, owner)
     }
 }
 
@@ -98,25 +114,37 @@ pub(crate) struct TalkWish {
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
     /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
+    /// The id of the persona that you appear as. With an empty one you are yourself again. In a room, every person
+    /// chooses their own.
+    pub(crate) persona: Option<String>,
 }
 
 impl TalkWish {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
-        let detail =
-            "nothing would change: give a 'title', a 'greeting', a 'note' or 'share_story'";
+        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'persona' or 'share_story'";
         Problem::malformed("wrong_type", detail)
     }
-}
 
-impl From<TalkWish> for TalkChange {
-    fn from(wish: TalkWish) -> Self {
-        Self {
-            title: wish.title,
-            greeting: wish.greeting,
-            note: wish.note,
-            shares_story: wish.share_story,
+    /// The change that this person asks for.
+    pub(crate) async fn into_change(
+        self,
+        talks: &Talks,
+        account: Uuid,
+    ) -> Result<TalkChange, Problem> {
+        let mut persona = None;
+        if let Some(id) = &self.persona {
+            let id = (!id.is_empty()).then(|| parse_id(id)).transpose()?;
+            persona = Some(talks.persona_choice(account, id).await?);
         }
+        Ok(TalkChange {
+            title: self.title,
+            greeting: self.greeting,
+            kept_greeting: None,
+            note: self.note,
+            shares_story: self.share_story,
+            persona,
+        })
     }
 }
 
@@ -136,6 +164,10 @@ pub(crate) struct TalkOptionsShape {
     /// owner of a room that began as one or has an author's note.
     #[serde(skip_serializing_if = "Option::is_none")]
     share_story: Option<bool>,
+    /// The id of the persona that you appear as; left out if you are yourself.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    persona: Option<Uuid>,
 }
 
 impl TalkOptionsShape {
@@ -146,6 +178,7 @@ impl TalkOptionsShape {
             note: options.note,
             blank: options.is_blank,
             share_story: options.shares_story.then_some(true),
+            persona: options.persona.map(|persona| persona.id),
         }
     }
 
@@ -161,6 +194,7 @@ impl TalkOptionsShape {
             .and_then(|world| room.greeting(world));
         Self {
             share_story: (is_owner && has_story).then_some(room.state.options.shares_story),
+            persona: room.persona_of(account),
             ..Self::new(room.options_for(account), greeting.map(|(_, words)| words))
         }
     }
@@ -186,6 +220,10 @@ pub(crate) struct ExportedSession {
     note: String,
     /// It began without what the character knew from other talks.
     blank: bool,
+    /// The id of the persona that the person appears as; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    persona: Option<Uuid>,
     /// When it began.
     created_at: DateTime<Utc>,
     /// When something was last said, or it was opened or closed.
@@ -208,6 +246,7 @@ impl ExportedSession {
             greeting_number: session.options.greeting,
             note: session.options.note.clone(),
             blank: session.options.is_blank,
+            persona: session.options.persona.as_ref().map(|persona| persona.id),
             created_at: session.created_at,
             updated_at: session.updated_at,
             ended_at: session.ended_at,

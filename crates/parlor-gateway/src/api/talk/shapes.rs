@@ -3,7 +3,6 @@
 use super::options::TalkOptionsShape;
 use crate::ws::line::RoomLineShape;
 use chrono::{DateTime, Utc};
-use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{Room, RoomMember};
 use parlor_model::session::character_id;
 use parlor_model::text::without_invisible;
@@ -24,7 +23,8 @@ pub(crate) struct SessionShape {
     pub(crate) character_id: Uuid,
     /// Slug of the character.
     character_slug: String,
-    /// Name of the character; null if they were deleted, or the person may no longer see them.
+    /// Name of the character; null if they were deleted, or the person may no longer see them. While their world is
+    /// closed, it is null too, and `GET /me/closed-worlds` has it.
     #[schema(required = true)]
     character: Option<String>,
     /// What it is about; null before anything was said.
@@ -57,8 +57,10 @@ impl SessionShape {
             let me = world.character(&session.character)?;
             me.is_for(Some(session.owner)).then_some(me)
         });
-        let greeted = [person.unwrap_or(NAMELESS).into()];
-        let greeting = me.and_then(|me| me.greeting(session.options.greeting, &greeted));
+        let greeting = match &world {
+            Some(world) => me.and_then(|me| session.greeting(world, me, person)),
+            None => session.greeting_without_world(person),
+        };
         Self {
             id: session.id.0,
             character_id: character_id(&session.world, &session.character),

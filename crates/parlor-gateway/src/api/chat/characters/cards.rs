@@ -1,5 +1,6 @@
-//! Card files of people's own characters: reading one into a draft, and downloading one.
+//! The cards of people's own characters: reading a file into a draft, editing a card's text, and downloading it.
 
+use super::text::{CardTextShape, LoreEntryShape};
 use super::{owned, unknown, world_of};
 use crate::api::catalogue::parse_card;
 use crate::auth::Person;
@@ -12,9 +13,10 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use parlor_import::card::{CardFile, without_inline_picture};
-use parlor_model::card::{Card, Picture};
+use parlor_import::card::{self, CardFile, without_inline_picture};
+use parlor_model::card::{Card, CardError, Picture};
 use parlor_model::world::Llm;
+use parlor_model::{Slug, World};
 use serde::Serialize;
 use serde_json::Value;
 use std::sync::Arc;
@@ -39,6 +41,8 @@ pub(crate) struct CardContents {
     /// The card as JSON of version 3. Send it along when you make the character.
     #[schema(value_type = HashMap<String, Value>)]
     whole_card: Value,
+    /// The card's texts, for an editor.
+    text: CardTextShape,
     /// Their picture in base64; null if there is none.
     #[schema(required = true)]
     picture: Option<String>,
@@ -81,6 +85,7 @@ pub(crate) async fn read_card(
         likes: own.likes,
         whole_card: without_inline_picture(&card)
             .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?,
+        text: card.text().into(),
         picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
         taken: parts_of(&card),
         warnings,
@@ -118,6 +123,76 @@ fn parts_of(card: &Card) -> Vec<String> {
     parts.into_iter().filter_map(in_words).collect()
 }
 
+/// What a lorebook's file holds.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct LorebookContents {
+    /// Append them to the `lore` of a character's `text`.
+    entries: Vec<LoreEntryShape>,
+    /// Which parts are not used, and why.
+    warnings: Vec<String>,
+}
+
+/// Read a lorebook
+///
+/// The body is a lorebook of SillyTavern, Chub, Risu, Agnai or NovelAI, or a card that has one. Nothing is stored.
+#[utoipa::path(post, path = "/api/characters/read-lorebook", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream",
+        description = "The lorebook; its content type is ignored."),
+    responses(
+        (status = 200, body = LorebookContents),
+        (status = 400, description = "`invalid_lorebook`"),
+        (status = 403, description = "`account_required`"),
+    ))]
+pub(crate) async fn read_lorebook(
+    person: Person,
+    request: Request,
+) -> Result<Json<LorebookContents>, Problem> {
+    person.require_account()?;
+    let _slot = UPLOADS.acquire().await.map_err(|_| Problem::internal())?;
+    let bytes = read_body(request, UPLOAD_BYTES_MAX).await?;
+
+    let reading = tokio::task::spawn_blocking(move || {
+        let book = card::read_lorebook(&bytes)?;
+        let left_behind = book.settings_left_behind().into_iter();
+        let warning =
+            |setting| format!("the lorebook's {setting} is left out: only its entries are added");
+        Ok(Json(LorebookContents {
+            entries: book.entry_texts().into_iter().map(Into::into).collect(),
+            warnings: left_behind.map(warning).chain(book.warnings()).collect(),
+        }))
+    });
+    let read: Result<_, CardError> = reading.await.map_err(|_| Problem::internal())?;
+    read.map_err(|error| Problem::malformed("invalid_lorebook", error.to_string()))
+}
+
+/// The texts of a character of yours
+///
+/// To edit them, send them back as the `text` of `PATCH /api/characters/id/{id}`.
+#[utoipa::path(get, path = "/api/characters/id/{id}/text", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = String, Path, description = "Id or slug of the character.")),
+    responses(
+        (status = 200, body = CardTextShape),
+        (status = 403, description = "`not_yours`"),
+        (status = 404, description = "`unknown_character`"),
+    ))]
+pub(crate) async fn card_text(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+) -> Result<Json<CardTextShape>, Problem> {
+    let (world, character) = owned(&person, &app, &id)?;
+    let (card, _) = stored_card(&app, &world, &character.slug).await?;
+    Ok(Json(card.text().into()))
+}
+
+/// A character's card and address. They are read from the store, because the cast may be a moment behind it.
+async fn stored_card(app: &AppState, world: &World, slug: &Slug) -> Result<(Card, Slug), Problem> {
+    let kept = app.store.kept_card(&world.name, slug).await?;
+    let kept = kept.ok_or_else(|| unknown(slug.as_str()))?;
+    let card = Card::from_json(kept.card.as_bytes()).map_err(|_| Problem::internal())?;
+    Ok((card, kept.address))
+}
+
 /// Download a character of yours as a card
 ///
 /// A PNG if their picture is one, a CHARX if they have another picture, and otherwise JSON.
@@ -134,15 +209,12 @@ pub(crate) async fn download_card(
     Path(id): Path<String>,
 ) -> Result<Response, Problem> {
     let (world, character) = owned(&person, &app, &id)?;
-    // The cast may be a moment behind the store.
-    let kept = app.store.kept_card(&world.name, &character.slug).await?;
-    let kept = kept.ok_or_else(|| unknown(&id))?;
+    let (card, address) = stored_card(&app, &world, &character.slug).await?;
     let picture = app.store.kept_picture(&world.name, &character.slug).await?;
     let picture = picture.and_then(|bytes| Picture::stored(&bytes).ok());
-    let file = Card::from_json(kept.card.as_bytes())
-        .and_then(|card| CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new))))
+    let file = CardFile::of(&card.for_everybody().with_picture(picture.map(Arc::new)))
         .map_err(|_| Problem::internal())?;
-    let name = format!("attachment; filename=\"{}.{}\"", kept.address, file.ending);
+    let name = format!("attachment; filename=\"{address}.{}\"", file.ending);
     let headers = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         (header::CONTENT_DISPOSITION, name.as_str()),

@@ -1,9 +1,10 @@
 //! Validates a person's draft of their own character and turns it into a card.
 
+use super::text::CardTextShape;
 use crate::problem::Problem;
 use crate::state::AppState;
 use parlor_model::World;
-use parlor_model::card::{Card, Visibility};
+use parlor_model::card::{Card, CardError, Visibility};
 use parlor_model::world::Style;
 use parlor_ports::dialect::PersonaOverflow;
 use serde::Deserialize;
@@ -37,11 +38,11 @@ const CARD_FIELDS: [&str; 7] = [
 // Generated clients know it by this name.
 #[schema(as = Wanted)]
 pub(crate) struct CharacterDraft {
-    /// Display name, at most 60 characters. It can't be changed later.
+    /// Display name, at most 60 characters. A character who is renamed keeps their id and their slug.
     #[schema(max_length = 60)]
     pub(super) name: Option<String>,
     /// Who they are and how they talk, for a language model; at most 20,000 characters.
-    pub(super) system_prompt: Option<String>,
+    system_prompt: Option<String>,
     /// What they say first; at most 20,000 characters.
     greeting: Option<String>,
     /// What they like to talk about; at most 20 of at most 80 characters.
@@ -60,15 +61,46 @@ pub(crate) struct CharacterDraft {
     /// A whole card of version 3, as `POST /api/characters/read-card` gives it. It replaces the character's card, and
     /// the other fields are applied to it. Its name, likes, owner, visibility and dialect are not taken.
     #[schema(value_type = Option<HashMap<String, Value>>)]
-    pub(super) whole_card: Option<Map<String, Value>>,
+    whole_card: Option<Map<String, Value>>,
+    /// The card's texts, as `GET /api/characters/id/{id}/text` gives them. They are applied last, and only those that
+    /// differ are written.
+    text: Option<CardTextShape>,
     /// Slug of the world. Defaults to the first world with chats.
     pub(super) world: Option<String>,
 }
 
 impl CharacterDraft {
     /// True if this changes the persona that a model reads before every talk.
-    pub(super) fn changes_persona(&self) -> bool {
-        self.system_prompt.is_some() || self.card.is_some() || self.whole_card.is_some()
+    pub(super) fn changes_persona(&self, before: &Card) -> bool {
+        let differs = |text: &CardTextShape| before.text() != text.clone().into();
+        self.system_prompt.is_some()
+            || self.card.is_some()
+            || self.whole_card.is_some()
+            || self.text.as_ref().is_some_and(differs)
+    }
+
+    /// True if it has all that a new character needs.
+    pub(super) fn is_complete(&self) -> bool {
+        let says_who =
+            self.system_prompt.is_some() || self.whole_card.is_some() || self.text.is_some();
+        self.name.is_some() && says_who
+    }
+
+    /// The card with this JSON after the requested changes. If there are none, it stays the same byte for byte.
+    pub(super) fn applied_to(&self, json: &str) -> Result<Arc<Card>, Problem> {
+        let before: Value = serde_json::from_str(json).map_err(|_| Problem::internal())?;
+        let mut after = before.clone();
+        self.write(&mut after);
+        let card = if after == before {
+            read(json)?
+        } else {
+            read(&after.to_string())?
+        };
+
+        let Some(text) = self.text.clone() else {
+            return Ok(card);
+        };
+        card.with_text(&text.into()).map(Arc::new).map_err(invalid)
     }
 
     pub(super) fn check(&self) -> Result<(), Problem> {
@@ -104,7 +136,7 @@ impl CharacterDraft {
     }
 
     /// Writes the requested fields into a card's JSON, leaving omitted fields unchanged.
-    pub(super) fn write(&self, card: &mut Value) {
+    fn write(&self, card: &mut Value) {
         if let Some(whole) = &self.whole_card {
             replace(card, whole);
         }
@@ -165,10 +197,15 @@ pub(super) fn nameless() -> Problem {
     )
 }
 
-pub(super) fn read(card: &Value) -> Result<Arc<Card>, Problem> {
-    parlor_import::card::from_json(card.to_string().as_bytes())
+pub(super) fn read(json: &str) -> Result<Arc<Card>, Problem> {
+    parlor_import::card::from_json(json.as_bytes())
         .map(Arc::new)
-        .map_err(|error| Problem::refused("invalid_character", error.to_string()))
+        .map_err(invalid)
+}
+
+#[expect(clippy::needless_pass_by_value, reason = "it is passed to `map_err`")]
+fn invalid(error: CardError) -> Problem {
+    Problem::refused("invalid_character", error.to_string())
 }
 
 /// Refuses a persona that would leave no room for a talk in the context of the world's model.

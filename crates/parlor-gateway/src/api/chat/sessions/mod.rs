@@ -1,6 +1,7 @@
 //! Beginning and listing a person's own chats.
 
 pub(crate) mod admin;
+pub(crate) mod files;
 
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;
@@ -25,7 +26,7 @@ use uuid::Uuid;
     request_body(content = NewSession),
     responses(
         (status = 201, body = SessionShape, description = "The talk, with the character's greeting."),
-        (status = 404, description = "`unknown_character`, `no_talks_here`"),
+        (status = 404, description = "`unknown_character`, `unknown_persona`, `no_talks_here`"),
         (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
         (status = 429, description = "`too_fast`, `full`"),
     ))]
@@ -36,7 +37,7 @@ pub(crate) async fn begin_session(
 ) -> Result<(StatusCode, Json<SessionShape>), Problem> {
     let visitor = door.visitor(&person).await?;
     let talks = door.talks;
-    let choices = body.take_choices();
+    let choices = body.take_choices(&talks, visitor.account).await?;
     let partner = talks.partner(&visitor, body.world.as_deref(), &body.character);
     let partner = partner.await?;
 

@@ -14,6 +14,7 @@ use base64::engine::general_purpose::STANDARD;
 use chrono::{DateTime, Utc};
 use parlor_model::card::Media;
 use parlor_model::companion::{Companion, Tie};
+use parlor_model::persona::Persona;
 use parlor_model::session::character_id;
 use parlor_model::{AccountId, Slug};
 use parlor_ports::belongings::{Home, KeptAttempt};
@@ -51,6 +52,8 @@ pub(crate) struct PersonExport {
     conversations: Vec<Talk>,
     /// The characters that they made, in all worlds.
     characters: Vec<ExportedCharacter>,
+    /// Who they are in their talks.
+    personas: Vec<ExportedPersona>,
     /// What characters remember of them beside the lines of their talks.
     memories: Vec<MemoryShape>,
     /// Which characters may write to them first.
@@ -65,6 +68,31 @@ pub(crate) struct PersonExport {
     rooms: Vec<ExportedRoom>,
     /// Their talks with characters, newest first.
     sessions: Vec<ExportedSession>,
+}
+
+/// Who somebody is in their talks.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ExportedPersona {
+    /// Its id, by which talks refer to it.
+    id: Uuid,
+    /// What they are called there.
+    name: String,
+    /// What characters are told about them there.
+    description: String,
+    /// Its picture in base64; null if there is none.
+    #[schema(required = true)]
+    picture: Option<String>,
+}
+
+impl ExportedPersona {
+    pub(super) fn of(persona: Persona, picture: Option<Vec<u8>>) -> Self {
+        Self {
+            id: persona.id,
+            name: persona.name,
+            description: persona.description,
+            picture: picture.map(|bytes| STANDARD.encode(bytes)),
+        }
+    }
 }
 
 /// A world in which somebody has companions.

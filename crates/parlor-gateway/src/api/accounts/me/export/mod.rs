@@ -19,7 +19,7 @@ use bytes::Bytes;
 use chrono::NaiveDate;
 use json::{
     ExportedAttempt, ExportedCharacter, ExportedCompanion, ExportedFriendship, ExportedHousehold,
-    ExportedRunaway,
+    ExportedPersona, ExportedRunaway,
 };
 use parlor_model::AccountId;
 use parlor_model::account::Account as OwnAccount;
@@ -131,6 +131,8 @@ impl ExportWriter {
 
         self.begin("characters");
         self.characters(owner.0).await?;
+        self.begin("personas");
+        self.personas(owner.0).await?;
         self.begin("memories");
         self.memories(owner.0).await?;
 
@@ -216,6 +218,15 @@ impl ExportWriter {
                 None
             };
             self.item(&ExportedCharacter::of(owned, picture.as_deref()));
+            self.flush_if_full().await?;
+        }
+        Ok(())
+    }
+
+    async fn personas(&mut self, account: Uuid) -> Result<(), ExportError> {
+        for persona in self.store.personas(account).await? {
+            let picture = self.store.persona_picture(account, persona.id).await?;
+            self.item(&ExportedPersona::of(persona, picture));
             self.flush_if_full().await?;
         }
         Ok(())

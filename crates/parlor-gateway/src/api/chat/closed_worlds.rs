@@ -1,0 +1,153 @@
+//! What a person has in worlds that don't run now, so that it doesn't look deleted.
+
+use crate::auth::Person;
+use crate::json::List;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_model::card::Visibility;
+use parlor_model::session::character_id;
+use parlor_model::{Slug, World};
+use parlor_ports::rooms::ROOMS_LISTED_MAX;
+use parlor_ports::sessions::SessionFilter;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+/// The number of chats that are read at a time.
+const CHATS_PER_PAGE: u32 = 200;
+
+/// A world that doesn't run now, and in which the caller has characters or talks.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ClosedWorld {
+    /// Its slug.
+    name: String,
+    /// Its display name. For a world whose file the server doesn't have, this is the slug.
+    title: String,
+    /// The caller's own characters, and those with whom the caller has a chat.
+    characters: Vec<ClosedCharacter>,
+}
+
+/// A character of a world that doesn't run now.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ClosedCharacter {
+    /// The `character_id` of the chats with them.
+    id: Uuid,
+    /// Display name. If it stands only in a world file that the server doesn't have, it is made from the slug.
+    name: String,
+    /// True for a character of the caller's own.
+    own: bool,
+}
+
+/// How the caller knows a character.
+enum ClosedTie {
+    Owns { name: String },
+    ChatsWith { address: Slug },
+}
+
+/// Your characters and talks in closed worlds
+///
+/// A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted, but nobody
+/// can talk there until it runs again.
+#[utoipa::path(get, path = "/me/closed-worlds", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    responses((status = 200, body = List<ClosedWorld>, description = "All of them, by slug.")))]
+pub(crate) async fn closed_worlds(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<Json<List<ClosedWorld>>, Problem> {
+    let owner = person.account.0;
+    let mut ties = ties_of(&app, owner).await?;
+    ties.retain(|world, _| app.worlds.get(world).is_none());
+    let openable = match &app.bundled_worlds {
+        Some(bundled) if !ties.is_empty() => bundled.list().await,
+        _ => Vec::new(),
+    };
+
+    let mut items = Vec::new();
+    for (slug, ties) in ties {
+        let mut worlds = openable.iter().map(|openable| &*openable.world);
+        let world = worlds.find(|world| world.name == slug);
+
+        let mut characters = Vec::new();
+        for (who, tie) in ties {
+            let own = matches!(tie, ClosedTie::Owns { .. });
+            let name = match tie {
+                ClosedTie::Owns { name } => Some(name),
+                ClosedTie::ChatsWith { address } => match app.store.kept_card(&slug, &who).await? {
+                    Some(kept) => name_on_card(&kept.card),
+                    None => name_in_file(world, &who, &address),
+                },
+            };
+            let id = character_id(&slug, &who);
+            characters.extend(name.map(|name| ClosedCharacter { id, name, own }));
+        }
+        characters.sort_by(|a, b| a.name.cmp(&b.name));
+
+        items.push(ClosedWorld {
+            name: slug.to_string(),
+            title: world.map_or_else(|| slug.to_string(), |world| world.title.clone()),
+            characters,
+        });
+    }
+    Ok(Json(List::whole(items)))
+}
+
+/// Every world in which a person has something, with their characters and chat partners there.
+async fn ties_of(
+    app: &AppState,
+    owner: Uuid,
+) -> Result<BTreeMap<Slug, BTreeMap<Slug, ClosedTie>>, Problem> {
+    let mut ties: BTreeMap<_, BTreeMap<_, _>> = BTreeMap::new();
+    for room in app.store.rooms_of(owner, ROOMS_LISTED_MAX).await? {
+        ties.entry(room.world.clone()).or_default();
+    }
+
+    let filter = SessionFilter { owner, with: None };
+    let mut after = None;
+    loop {
+        let page = app.store.sessions(&filter, after, CHATS_PER_PAGE).await?;
+        for chat in page.items {
+            let address = chat.address;
+            let in_world = ties.entry(chat.world).or_default();
+            in_world.insert(chat.character, ClosedTie::ChatsWith { address });
+        }
+        after = page.next;
+        if after.is_none() {
+            break;
+        }
+    }
+
+    for own in app.store.characters_of(owner).await? {
+        let in_world = ties.entry(own.world).or_default();
+        in_world.insert(own.slug, ClosedTie::Owns { name: own.name });
+    }
+    Ok(ties)
+}
+
+/// The name on somebody else's card, unless they have made it private.
+fn name_on_card(json: &str) -> Option<String> {
+    let card = parlor_import::card::from_json(json.as_bytes()).ok()?;
+    (card.own().visibility != Visibility::Private).then(|| card.name())
+}
+
+/// The name of a character that has no card in the store; `None` if it was deleted.
+fn name_in_file(world: Option<&World>, who: &Slug, address: &Slug) -> Option<String> {
+    if let Some(world) = world {
+        let character = world.character(who).filter(|one| one.is_for(None))?;
+        return Some(character.name.to_string());
+    }
+
+    // Only characters from the store have an address besides their slug.
+    (who == address).then(|| {
+        let words: Vec<_> = who.as_str().split('-').map(capitalized).collect();
+        words.join(" ")
+    })
+}
+
+fn capitalized(word: &str) -> String {
+    let mut letters = word.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}

@@ -1,0 +1,223 @@
+//! A person's personas: who they are in their talks.
+
+use crate::auth::Person;
+use crate::extract::{JsonBody, Path, parse_id, read_body};
+use crate::middleware::etag;
+use crate::openapi::errors::IdErrors;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::{Request, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::Response;
+use parlor_model::card::{Media, Picture};
+use parlor_model::persona::Persona;
+use parlor_talks::{PersonaWords, TalkError};
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+use uuid::Uuid;
+
+const PICTURE_BYTES_MAX: usize = 2 << 20;
+
+/// Who you are in a talk.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PersonaShape {
+    /// Pass it as a talk's `persona`.
+    id: Uuid,
+    /// What you are called there.
+    name: String,
+    /// What the characters there are told about you.
+    description: String,
+    /// The URL of its picture, which only you see; null if there is none.
+    #[schema(required = true)]
+    picture: Option<String>,
+}
+
+impl From<Persona> for PersonaShape {
+    fn from(persona: Persona) -> Self {
+        let id = persona.id;
+        Self {
+            id,
+            name: persona.name,
+            description: persona.description,
+            picture: persona
+                .has_picture
+                .then(|| format!("/me/personas/{id}/picture")),
+        }
+    }
+}
+
+/// Somebody's personas.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PersonaList {
+    /// By name.
+    items: Vec<PersonaShape>,
+}
+
+/// A persona's name and description. In a change, omitted fields keep their values.
+#[derive(Debug, Deserialize, ToSchema)]
+#[schema(example = json!({"name": "Captain Vex", "description": "A smuggler with a wooden leg."}))]
+pub(crate) struct PersonaDraft {
+    /// What you are called in talks with this persona.
+    #[schema(max_length = 100)]
+    name: Option<String>,
+    /// What a language model is told about you there. It may contain `{{user}}` and `{{char}}`.
+    #[schema(max_length = 4000)]
+    description: Option<String>,
+}
+
+impl From<PersonaDraft> for PersonaWords {
+    fn from(PersonaDraft { name, description }: PersonaDraft) -> Self {
+        Self { name, description }
+    }
+}
+
+/// Your personas
+#[utoipa::path(get, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    responses((status = 200, body = PersonaList)))]
+pub(crate) async fn my_personas(
+    person: Person,
+    State(app): State<AppState>,
+) -> Result<Json<PersonaList>, Problem> {
+    let personas = app.store.personas(person.account.0).await?;
+    let items = personas.into_iter().map(Into::into).collect();
+    Ok(Json(PersonaList { items }))
+}
+
+/// Make a persona
+#[utoipa::path(post, path = "/me/personas", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    request_body(content = PersonaDraft),
+    responses(
+        (status = 201, body = PersonaShape),
+        (status = 403, description = "`account_required`"),
+        (status = 409, description = "`too_many_personas`"),
+        (status = 422, description = "`invalid_name`, `invalid_description`"),
+    ))]
+pub(crate) async fn add_persona(
+    person: Person,
+    State(app): State<AppState>,
+    JsonBody(draft): JsonBody<PersonaDraft>,
+) -> Result<(StatusCode, Json<PersonaShape>), Problem> {
+    let owner = app.talks.visitor(person.account.0).await?;
+    let persona = app.talks.add_persona(&owner, draft.into()).await?;
+    Ok((StatusCode::CREATED, Json(persona.into())))
+}
+
+/// Change a persona of yours
+///
+/// The change applies to every talk that has it.
+#[utoipa::path(patch, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the persona.")),
+    request_body(content = PersonaDraft),
+    responses(
+        (status = 200, body = PersonaShape),
+        (status = 404, description = "`unknown_persona`"),
+        (status = 422, description = "`invalid_name`, `invalid_description`"),
+        IdErrors,
+    ))]
+pub(crate) async fn change_persona(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    JsonBody(draft): JsonBody<PersonaDraft>,
+) -> Result<Json<PersonaShape>, Problem> {
+    let changed = app
+        .talks
+        .change_persona(person.account.0, parse_id(&id)?, draft.into());
+    Ok(Json(changed.await?.into()))
+}
+
+/// Delete a persona of yours
+///
+/// In the talks that had it, you are yourself again.
+#[utoipa::path(delete, path = "/me/personas/{id}", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the persona.")),
+    responses((status = 204, description = "It is gone."), (status = 404, description = "`unknown_persona`"), IdErrors))]
+pub(crate) async fn delete_persona(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+) -> Result<StatusCode, Problem> {
+    app.talks
+        .delete_persona(person.account.0, parse_id(&id)?)
+        .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Picture of a persona of yours
+#[utoipa::path(get, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the persona.")),
+    responses(
+        (status = 200, content((Vec<u8> = "image/png"), (Vec<u8> = "image/jpeg"), (Vec<u8> = "image/webp")),
+            description = "Its picture."),
+        (status = 304, description = "Not modified: the caller's `ETag` matches."),
+        (status = 404, description = "`unknown_persona`, `no_picture`"),
+        IdErrors,
+    ))]
+pub(crate) async fn persona_picture(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    headers: HeaderMap,
+) -> Result<Response, Problem> {
+    let persona = app.talks.persona(person.account.0, parse_id(&id)?).await?;
+    let bytes = app.store.persona_picture(persona.owner, persona.id).await?;
+    let picture = bytes.and_then(|bytes| Some((Media::of(&bytes)?, bytes)));
+    let no_picture = || Problem::not_found("no_picture", "this persona has no picture");
+    let (media, bytes) = picture.ok_or_else(no_picture)?;
+    Ok(etag::answer(&headers, media.as_str(), bytes))
+}
+
+/// Give a persona of yours a picture
+///
+/// The body is a PNG, JPEG or WebP file of 2 MiB at most, whatever its content type says.
+#[utoipa::path(put, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the persona.")),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The picture's file."),
+    responses(
+        (status = 204, description = "It is stored."),
+        (status = 404, description = "`unknown_persona`"),
+        (status = 422, description = "`invalid_picture`"),
+        IdErrors,
+    ))]
+pub(crate) async fn change_persona_picture(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+    request: Request,
+) -> Result<StatusCode, Problem> {
+    let persona = app.talks.persona(person.account.0, parse_id(&id)?).await?;
+    let picture = Picture::new(&read_body(request, PICTURE_BYTES_MAX).await?)
+        .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
+    set_picture(
+        &app,
+        persona.owner,
+        persona.id,
+        Some(picture.bytes().to_vec()),
+    )
+    .await
+}
+
+/// Remove the picture of a persona of yours
+#[utoipa::path(delete, path = "/me/personas/{id}/picture", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(("id" = Uuid, Path, description = "Id of the persona.")),
+    responses((status = 204, description = "It has none now."), (status = 404, description = "`unknown_persona`"), IdErrors))]
+pub(crate) async fn delete_persona_picture(
+    person: Person,
+    State(app): State<AppState>,
+    Path(id): Path<String>,
+) -> Result<StatusCode, Problem> {
+    set_picture(&app, person.account.0, parse_id(&id)?, None).await
+}
+
+async fn set_picture(
+    app: &AppState,
+    owner: Uuid,
+    id: Uuid,
+    picture: Option<Vec<u8>>,
+) -> Result<StatusCode, Problem> {
+    if !app.store.set_persona_picture(owner, id, picture).await? {
+        return Err(TalkError::UnknownPersona.into());
+    }
+    Ok(StatusCode::NO_CONTENT)
+}

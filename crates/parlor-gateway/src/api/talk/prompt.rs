@@ -1,0 +1,76 @@
+//! The prompt behind an answer, in a chat or in a room.
+
+use super::door::LinePath;
+use crate::access::Viewer;
+use crate::auth::Person;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::State;
+use parlor_ports::talk::prompt_view::{PromptView, ViewedPart};
+use serde::Serialize;
+use utoipa::ToSchema;
+
+/// The prompt behind an answer. It is built anew, because prompts are not stored.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PromptShape {
+    /// What this prompt is and how it relates to the answer, or why there is none.
+    explanation: String,
+    /// An estimate of its tokens; null if a script speaks for the character.
+    #[schema(required = true)]
+    tokens: Option<usize>,
+    /// How many tokens it may have; null if a script speaks for the character.
+    #[schema(required = true)]
+    tokens_max: Option<usize>,
+    /// Its text, sorted by where it comes from.
+    parts: Vec<PromptPartShape>,
+}
+
+/// A part of a prompt.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct PromptPartShape {
+    /// What it is.
+    #[schema(example = "Character")]
+    name: String,
+    /// An estimate of its tokens.
+    tokens: usize,
+    /// True if some or all of it didn't fit.
+    shortened: bool,
+    /// Its text; null unless you may read all of it.
+    #[schema(required = true)]
+    text: Option<String>,
+    /// Why you don't get its text; null if you do.
+    #[schema(required = true)]
+    withheld: Option<String>,
+}
+
+impl From<PromptView> for PromptShape {
+    fn from(view: PromptView) -> Self {
+        let part = |part: ViewedPart| PromptPartShape {
+            name: part.kind.name().to_owned(),
+            tokens: part.tokens,
+            shortened: part.is_shortened,
+            withheld: part.text.as_ref().err().map(|reason| (*reason).to_owned()),
+            text: part.text.ok(),
+        };
+        Self {
+            explanation: view.explanation,
+            tokens: view.size.map(|size| size.tokens),
+            tokens_max: view.size.map(|size| size.tokens_max),
+            parts: view.parts.into_iter().map(part).collect(),
+        }
+    }
+}
+
+pub(crate) async fn prompt_behind(
+    person: Person,
+    viewer: Viewer,
+    State(app): State<AppState>,
+    LinePath(_, talk, answer): LinePath,
+) -> Result<Json<PromptShape>, Problem> {
+    let is_operator = viewer.operate().is_ok();
+    let view = app
+        .talks
+        .prompt_view(person.account.0, talk, answer, is_operator);
+    Ok(Json(view.await?.into()))
+}

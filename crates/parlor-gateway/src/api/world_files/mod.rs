@@ -1,0 +1,393 @@
+//! The editor for worlds: an operator makes worlds, and reads, checks, tries and saves their files. Every route takes
+//! [`Operator`] first, so nobody else's body is read.
+
+pub(crate) mod drafting;
+mod json;
+
+use crate::extract::{Path, Query, read_body, read_json};
+use crate::json::List;
+use crate::openapi::errors::OperatorErrors;
+use crate::operator::Operator;
+use crate::problem::Problem;
+use crate::state::AppState;
+use axum::Json;
+use axum::extract::{Request, State};
+use axum::http::{StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use json::{
+    NewWorldRequest, SavedWorldFile, WorldAttachedFile, WorldDraft, WorldDraftProblem,
+    WorldDraftRequest, WorldFileList, WorldFileText, WorldFileUpdate, WorldTrialLine,
+    WorldTrialRequest, unusable,
+};
+use parlor_model::Slug;
+use parlor_model::card::limits;
+use parlor_ports::world_editor::{
+    DraftTrial, EditorError, NewWorld, WORLD_TEXT_BYTES_MAX, WORLD_UPLOAD_BYTES_MAX,
+    WorldAttachment, WorldEditor, WorldStarter,
+};
+use serde::Deserialize;
+use serde_json::Value;
+use std::sync::Arc;
+use utoipa::IntoParams;
+
+/// The largest body with a world file's text. Escaping makes a text longer, and changes come with it.
+const DRAFT_BYTES_MAX: usize = 2 * WORLD_TEXT_BYTES_MAX;
+/// The longest talk with a character of a draft.
+const TRIAL_LINES_MAX: usize = 40;
+
+/// The worlds whose files can be edited
+///
+/// For operators. Bundled worlds have no file: make a copy of one instead.
+#[utoipa::path(get, path = "/api/world-files", tag = "worlds",
+    responses((status = 200, body = WorldFileList, description = "All of them."), OperatorErrors))]
+pub(crate) async fn list_world_files(
+    _: Operator,
+    State(app): State<AppState>,
+) -> Json<WorldFileList> {
+    let Some(editor) = &app.world_editor else {
+        return Json(WorldFileList::default());
+    };
+    let items = editor.list().await.into_iter().map(Into::into).collect();
+    Json(WorldFileList {
+        items,
+        can_create: editor.can_create(),
+    })
+}
+
+/// Make a world
+///
+/// It is written to the data directory and opened. The body may have 64 MiB. For operators.
+#[utoipa::path(post, path = "/api/world-files", tag = "worlds",
+    request_body = NewWorldRequest,
+    responses(
+        (status = 201, body = SavedWorldFile, description = "It was made."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`invalid_world`, `unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn create_world(
+    _: Operator,
+    State(app): State<AppState>,
+    request: Request,
+) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
+    let body: NewWorldRequest = read_json(request, WORLD_UPLOAD_BYTES_MAX).await?;
+    let saved = editor_of(&app)?.create(body.try_into()?).await?;
+    Ok((StatusCode::CREATED, Json(saved.into())))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct WorldUploadQuery {
+    /// The world's slug on this server. Default: its own, with a number if that is taken.
+    name: Option<String>,
+}
+
+/// Upload a world
+///
+/// The body is a packed world or a world file, at most 64 MiB both packed and unpacked. It is refused if it names an
+/// address, or a file that it doesn't bring. For operators.
+#[utoipa::path(post, path = "/api/world-uploads", tag = "worlds",
+    params(WorldUploadQuery),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The file; its content type is ignored."),
+    responses(
+        (status = 201, body = SavedWorldFile, description = "It was made."),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`invalid_world`, `unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn upload_world(
+    _: Operator,
+    State(app): State<AppState>,
+    Query(query): Query<WorldUploadQuery>,
+    request: Request,
+) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
+    let starter = WorldStarter::Upload(read_body(request, WORLD_UPLOAD_BYTES_MAX).await?);
+    let saved = editor_of(&app)?
+        .create(NewWorld {
+            starter,
+            name: query.name,
+            title: None,
+        })
+        .await?;
+    Ok((StatusCode::CREATED, Json(saved.into())))
+}
+
+/// The JSON Schema of a world file
+///
+/// It is what `parlor schema world` prints. For operators.
+#[utoipa::path(get, path = "/api/world-schema", tag = "worlds",
+    responses(
+        (status = 200, body = std::collections::HashMap<String, Value>, description = "The schema."),
+        (status = 409, description = "`no_editor`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn world_schema(
+    _: Operator,
+    State(app): State<AppState>,
+) -> Result<Json<Value>, Problem> {
+    Ok(Json(editor_of(&app)?.schema()))
+}
+
+/// A world's file
+///
+/// For operators.
+#[utoipa::path(get, path = "/api/world-files/{world}", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    responses(
+        (status = 200, body = SavedWorldFile),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn read_world_file(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+) -> Result<Json<SavedWorldFile>, Problem> {
+    Ok(Json(editor_of(&app)?.read(&name).await?.into()))
+}
+
+/// Save a world's file
+///
+/// A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. For operators.
+#[utoipa::path(put, path = "/api/world-files/{world}", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    request_body = WorldFileUpdate,
+    responses(
+        (status = 200, body = SavedWorldFile),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`changed_meanwhile`, `no_editor`, `world_refused`"),
+        (status = 422, description = "`invalid_world`, `unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn save_world_file(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    request: Request,
+) -> Result<Json<SavedWorldFile>, Problem> {
+    let body: WorldFileUpdate = read_json(request, DRAFT_BYTES_MAX).await?;
+    Ok(Json(
+        editor_of(&app)?
+            .save(&name, body.text, body.version)
+            .await?
+            .into(),
+    ))
+}
+
+/// Remove a world that was made on the page
+///
+/// It is closed, and its files are moved aside in the data directory. What was said in it stays in the store. For
+/// operators.
+#[utoipa::path(delete, path = "/api/world-files/{world}", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    responses(
+        (status = 204, description = "It is removed."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn remove_world(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+) -> Result<StatusCode, Problem> {
+    editor_of(&app)?.remove(&name).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// An earlier version of a world's file
+///
+/// To bring it back, save its text. For operators.
+#[utoipa::path(get, path = "/api/world-files/{world}/versions/{number}", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse"),
+        ("number" = u32, Path, description = "The version's number.", example = "1")),
+    responses(
+        (status = 200, body = WorldFileText),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn earlier_world_file(
+    _: Operator,
+    State(app): State<AppState>,
+    Path((name, number)): Path<(String, u32)>,
+) -> Result<Json<WorldFileText>, Problem> {
+    let text = editor_of(&app)?.earlier(&name, number).await?;
+    Ok(Json(WorldFileText { text }))
+}
+
+/// Change and check a draft of a world's file
+///
+/// Nothing is stored. The draft may name the world's own files, and whatever an earlier version named. For operators.
+#[utoipa::path(post, path = "/api/world-files/{world}/check", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    request_body = WorldDraftRequest,
+    responses(
+        (status = 200, body = WorldDraft, description = "The draft, whether or not it has problems."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn check_world_draft(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    request: Request,
+) -> Result<Json<WorldDraft>, Problem> {
+    let body: WorldDraftRequest = read_json(request, DRAFT_BYTES_MAX).await?;
+    let changes = body.changes.into_iter().map(Into::into).collect();
+    Ok(Json(
+        editor_of(&app)?
+            .check(&name, body.text, changes)
+            .await?
+            .into(),
+    ))
+}
+
+/// Try a draft of a world's file
+///
+/// Plays a conversation of at most 12 lines, or one answer to a person. Nothing is stored, and the running world is not
+/// touched. For operators.
+#[utoipa::path(post, path = "/api/world-files/{world}/try", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    request_body = WorldTrialRequest,
+    responses(
+        (status = 200, body = List<WorldTrialLine>, description = "What the characters say."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`invalid_world`, `unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn try_world_draft(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    request: Request,
+) -> Result<Json<List<WorldTrialLine>>, Problem> {
+    let body: WorldTrialRequest = read_json(request, DRAFT_BYTES_MAX).await?;
+    let bytes_max = app.limits.text_bytes_max;
+    if body.lines.len() > TRIAL_LINES_MAX
+        || body.lines.iter().any(|line| line.text.len() > bytes_max)
+    {
+        return Err(unusable(format!(
+            "a trial has at most {TRIAL_LINES_MAX} lines of {bytes_max} bytes each: begin a new one"
+        )));
+    }
+
+    let trial = DraftTrial {
+        text: body.text,
+        character: body.character,
+        lines: body.lines.into_iter().map(Into::into).collect(),
+        seed: body.seed,
+        uses_model: body.uses_model,
+    };
+    let lines = editor_of(&app)?.try_out(&name, trial).await?;
+    Ok(Json(lines.into_iter().map(Into::into).collect()))
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct WorldAttachmentQuery {
+    /// `card`, `lorebook` or `picture`.
+    #[param(example = "card")]
+    kind: String,
+    /// For a picture: the slug of its character.
+    character: Option<String>,
+}
+
+/// Add a file to a world
+///
+/// A card or a lorebook (32 MiB at most) is used once the world file names it. A picture (1 MiB) replaces the character's
+/// at once. A world's added files may take 64 MiB together. For operators.
+#[utoipa::path(post, path = "/api/world-files/{world}/files", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse"), WorldAttachmentQuery),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream", description = "The file; its content type is ignored."),
+    responses(
+        (status = 201, body = WorldAttachedFile, description = "It is stored."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        (status = 422, description = "`unusable_input`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn attach_to_world(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+    Query(query): Query<WorldAttachmentQuery>,
+    request: Request,
+) -> Result<(StatusCode, Json<WorldAttachedFile>), Problem> {
+    let kind = match (query.kind.as_str(), query.character) {
+        ("card", None) => WorldAttachment::Card,
+        ("lorebook", None) => WorldAttachment::Lorebook,
+        ("picture", Some(slug)) => {
+            WorldAttachment::Picture(Slug::new(slug).map_err(|error| unusable(error.to_string()))?)
+        }
+        _ => {
+            return Err(unusable(
+                "write kind=card, kind=lorebook, or kind=picture&character=SLUG",
+            ));
+        }
+    };
+
+    let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
+    let attached = editor_of(&app)?.attach(&name, kind, bytes).await?;
+    Ok((StatusCode::CREATED, Json(attached.into())))
+}
+
+/// Download a world as one file
+///
+/// It is what `parlor world export` writes: the saved file with its dialects, cards and pictures, and the catalogue
+/// without people's own characters. Bundled worlds can be downloaded too. For operators.
+#[utoipa::path(get, path = "/api/world-files/{world}/archive", tag = "worlds",
+    params(("world" = String, Path, description = "Slug of the world.", example = "teahouse")),
+    responses(
+        (status = 200, body = Vec<u8>, content_type = "application/zip", description = "The packed world."),
+        (status = 404, description = "`unknown_world_file`"),
+        (status = 409, description = "`no_editor`, `world_refused`"),
+        OperatorErrors,
+    ))]
+pub(crate) async fn download_world(
+    _: Operator,
+    State(app): State<AppState>,
+    Path(name): Path<String>,
+) -> Result<Response, Problem> {
+    let zip = editor_of(&app)?.pack(&name).await?;
+    // Only a world's slug gets this far.
+    let disposition = format!("attachment; filename=\"{name}.world.zip\"");
+    let headers = [
+        (header::CONTENT_TYPE, "application/zip"),
+        (header::CONTENT_DISPOSITION, disposition.as_str()),
+        (header::CACHE_CONTROL, "no-store"),
+    ];
+    Ok((headers, zip).into_response())
+}
+
+fn editor_of(app: &AppState) -> Result<&Arc<dyn WorldEditor>, Problem> {
+    app.world_editor.as_ref().ok_or_else(|| {
+        let detail = "worlds can't be edited here, because the run is recorded or Parlor runs inside another program: \
+                      use parlor up, without --record";
+        Problem::conflict("no_editor", detail)
+    })
+}
+
+impl From<EditorError> for Problem {
+    fn from(error: EditorError) -> Self {
+        let detail = error.to_string();
+        match error {
+            EditorError::Unknown(_) => Self::not_found("unknown_world_file", detail),
+            EditorError::ChangedMeanwhile => Self::conflict("changed_meanwhile", detail),
+            EditorError::EditedSinceDraft => Self::conflict("edited_since_draft", detail),
+            EditorError::NoModel => Self::conflict("no_model", detail),
+            EditorError::Invalid(findings) => {
+                let problems: Vec<_> = findings.into_iter().map(WorldDraftProblem::from).collect();
+                Self::refused("invalid_world", detail).with("problems", serde_json::json!(problems))
+            }
+            EditorError::Unusable(_) => unusable(detail),
+            EditorError::Refused(_) => Self::conflict("world_refused", detail),
+        }
+    }
+}
