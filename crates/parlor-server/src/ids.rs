@@ -10,3 +10,8 @@ pub fn random_id() -> Uuid {
     )]
     Uuid::new_v4()
 }
+
+/// A seed that is exact as a number in JavaScript too.
+pub fn random_seed() -> u64 {
+    random_id().as_u64_pair().0 >> 12
+}

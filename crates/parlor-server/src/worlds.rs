@@ -1,12 +1,26 @@
 //! Finds world files: those that come with the program, and people's own.
 
+pub mod bundle;
+pub(crate) mod confinement;
+pub mod drafting;
+pub(crate) mod located;
+pub mod own;
+pub mod packing;
+pub(crate) mod references;
+pub mod review;
+pub mod starters;
+mod switches;
+pub(crate) mod text_changes;
+pub(crate) mod watched;
+
 use crate::bundled::{self, BUNDLED};
 use crate::topics::{self, feed};
 use anyhow::{Context, bail};
 use parlor_console::output::unreadable;
 use parlor_model::spelling::suggest;
 use parlor_model::world::check::{self, FileProblem, FileProblems, Vocabulary};
-use parlor_model::{Slug, World, encoding};
+use parlor_model::{World, encoding};
+use review::PlotReview;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -26,6 +40,39 @@ pub fn vocabulary() -> Vocabulary {
     }
 }
 
+/// Where a world's file is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum WorldLocation {
+    /// The world of this name that comes with the program.
+    Bundled(String),
+    File(PathBuf),
+}
+
+impl WorldLocation {
+    /// The location that a name on the command line stands for: a file if there is one, and otherwise a bundled world.
+    pub fn of(name: &str) -> Self {
+        if Path::new(name).is_file() {
+            Self::File(name.into())
+        } else {
+            Self::Bundled(name.to_owned())
+        }
+    }
+
+    pub fn path(&self) -> Option<&Path> {
+        match self {
+            Self::Bundled(_) => None,
+            Self::File(path) => Some(path),
+        }
+    }
+
+    fn source(&self) -> anyhow::Result<WorldSource> {
+        match self {
+            Self::Bundled(name) => find_bundled(name),
+            Self::File(path) => Ok(WorldSource::at(path, read_text(path)?)),
+        }
+    }
+}
+
 /// A world file, read but not yet checked.
 struct WorldSource {
     /// The file's name, for messages.
@@ -33,6 +80,23 @@ struct WorldSource {
     text: String,
     /// Where the files that it names are; `None` for a bundled one.
     dir: Option<PathBuf>,
+}
+
+impl WorldSource {
+    /// The source of a file at `path` that has this text.
+    fn at(path: &Path, text: String) -> Self {
+        Self {
+            name: path.display().to_string(),
+            text,
+            dir: Some(directory_of(path)),
+        }
+    }
+}
+
+/// The directory in which a world file finds the files that it names.
+pub(crate) fn directory_of(path: &Path) -> PathBuf {
+    let parent = path.parent().filter(|dir| !dir.as_os_str().is_empty());
+    parent.map_or_else(|| PathBuf::from("."), Path::to_path_buf)
 }
 
 /// Reads and checks a world, given a path or the name of a bundled world.
@@ -61,7 +125,12 @@ pub struct WithFiles {
 
 /// Reads and checks a world, and keeps the files that it was built from.
 pub fn load_with_files(name: &str) -> anyhow::Result<WithFiles> {
-    let source = find(name)?;
+    load_with_files_at(&WorldLocation::of(name))
+}
+
+/// As [`load_with_files`], for a world whose location is known.
+pub fn load_with_files_at(location: &WorldLocation) -> anyhow::Result<WithFiles> {
+    let source = location.source()?;
     let files = RefCell::new(BTreeMap::new());
     let read = |file: &str| {
         let bytes = read_file(&source, file)?;
@@ -104,12 +173,16 @@ pub fn load_from(
     Ok((Arc::new(world), named.into_inner()))
 }
 
-/// A world, or everything that is wrong with it.
+/// A world with a review of its plot, or everything that is wrong with it.
 ///
 /// # Errors
 /// There is no such file.
-pub fn checked(name: &str) -> anyhow::Result<Result<World, FileProblems>> {
-    Ok(parse(&find(name)?))
+pub fn reviewed(name: &str) -> anyhow::Result<Result<(World, PlotReview), FileProblems>> {
+    let source = find(name)?;
+    Ok(parse(&source).map(|world| {
+        let review = PlotReview::of(&world, &source.text, &source.name);
+        (world, review)
+    }))
 }
 
 /// Loads several worlds.
@@ -117,36 +190,8 @@ pub fn checked(name: &str) -> anyhow::Result<Result<World, FileProblems>> {
 /// # Errors
 /// As [`load`]; two worlds of the same name.
 pub fn load_all(names: &[String]) -> anyhow::Result<Vec<Arc<World>>> {
-    let mut worlds: Vec<Arc<World>> = Vec::with_capacity(names.len());
-    for name in names {
-        let world = load(name)?;
-        if worlds.iter().any(|w| w.name == world.name) {
-            bail!(
-                "two worlds are called '{}': give one of them another [world] name",
-                world.name
-            );
-        }
-        worlds.push(world);
-    }
-    Ok(worlds)
-}
-
-/// True if this name refers to a bundled world, and not to a file.
-pub(crate) fn is_bundled(name: &str) -> bool {
-    !Path::new(name).is_file()
-}
-
-/// The absolute path of each of these worlds that was read from a file. `names` are those given to [`load_all`].
-pub(crate) fn paths(worlds: &[Arc<World>], names: &[String]) -> BTreeMap<Slug, String> {
-    let from_files = worlds
-        .iter()
-        .zip(names)
-        .filter(|(_, name)| !is_bundled(name));
-    let paths = from_files.map(|(world, name)| {
-        let path = std::path::absolute(name).unwrap_or_else(|_| name.into());
-        (world.name.clone(), path.display().to_string())
-    });
-    paths.collect()
+    let readings = watched::read_all(names)?.into_iter();
+    Ok(readings.map(|reading| reading.world).collect())
 }
 
 /// The slugs of a world's first characters, for the error message about an unknown character.
@@ -163,20 +208,7 @@ pub fn bundled_names() -> Vec<&'static str> {
 }
 
 fn find(name: &str) -> anyhow::Result<WorldSource> {
-    let path = Path::new(name);
-    if path.is_file() {
-        let text = read_text(path)?;
-        let dir = path
-            .parent()
-            .filter(|dir| !dir.as_os_str().is_empty())
-            .map_or_else(|| PathBuf::from("."), Path::to_path_buf);
-        return Ok(WorldSource {
-            name: name.to_owned(),
-            text,
-            dir: Some(dir),
-        });
-    }
-    find_bundled(name)
+    WorldLocation::of(name).source()
 }
 
 fn find_bundled(name: &str) -> anyhow::Result<WorldSource> {
@@ -192,8 +224,15 @@ fn find_bundled(name: &str) -> anyhow::Result<WorldSource> {
 }
 
 fn parse(source: &WorldSource) -> Result<World, FileProblems> {
-    let read = |file: &str| read_file(source, file);
-    let mut world = check::load(&source.text, &source.name, &vocabulary(), &read)?;
+    parse_with(source, &|file| read_file(source, file))
+}
+
+/// Checks a world, and reads the files that it names with `read`.
+fn parse_with(
+    source: &WorldSource,
+    read: &dyn Fn(&str) -> Result<Vec<u8>, String>,
+) -> Result<World, FileProblems> {
+    let mut world = check::load(&source.text, &source.name, &vocabulary(), read)?;
     find_topics(source, &mut world)?;
     Ok(world)
 }
@@ -279,6 +318,7 @@ fn read_file(source: &WorldSource, file: &str) -> Result<Vec<u8>, String> {
 /// A file below `dir`; links that lead out of it are refused.
 pub fn read_inside(dir: &Path, file: &str) -> Result<Vec<u8>, String> {
     let real = |path: &Path| path.canonicalize().map_err(|e| e.to_string());
+    parlor_os::files::check_name(Path::new(file)).map_err(|e| e.to_string())?;
     let path = real(&dir.join(file))?;
     if !path.starts_with(real(dir)?) {
         return Err("it leads out of the directory of the file that names it".to_owned());

@@ -4,7 +4,7 @@
 use crate::data_dir::replace_file;
 use anyhow::{Context, anyhow};
 use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey};
-use parlor_model::private;
+use parlor_os::private;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io;

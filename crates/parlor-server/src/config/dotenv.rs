@@ -1,10 +1,62 @@
-//! Warns of text that `.env` loses. There, `$name` stands for a variable, so a password with a `$`
-//! is cut unless it is in single quotes.
+//! Reads `.env` in the working directory.
 
-/// `is_in_file` says whether the file itself sets a variable.
-pub(super) fn warn_of_lost_text(is_in_file: impl Fn(&str) -> bool) {
+use anyhow::Context;
+use parlor_model::encoding;
+use std::path::Path;
+
+const FILE: &str = ".env";
+
+/// The names and values in the file, which may have any encoding. Without a file there are none.
+pub(super) fn read() -> anyhow::Result<Vec<(String, String)>> {
+    if !Path::new(FILE).is_file() {
+        return Ok(Vec::new());
+    }
+
+    let unreadable = ".env can't be read";
+    let bytes = std::fs::read(FILE).context(unreadable)?;
+    let text = encoding::decode(&bytes).context(unreadable)?.text;
+    let lines = text
+        .lines()
+        .map(|line| with_quoted_path(line).unwrap_or_else(|| line.to_owned()));
+    let text = lines.collect::<Vec<_>>().join("\n");
+
+    let pairs = parse(&text)?;
+    warn_of_lost_text(&text, |name| pairs.iter().any(|(other, _)| other == name));
+    Ok(pairs)
+}
+
+fn parse(text: &str) -> anyhow::Result<Vec<(String, String)>> {
+    let pairs = dotenvy::from_read_iter(text.as_bytes()).collect::<Result<_, _>>();
+    pairs.context(
+        ".env has a line that is not NAME=value (put a value with spaces or backslashes in single quotes)",
+    )
+}
+
+/// If the value on this line begins like a Windows path, returns the line with that path escaped. Otherwise `C:\new`
+/// would get a line break. A value with doubled backslashes is escaped already.
+fn with_quoted_path(line: &str) -> Option<String> {
+    let (name, value) = line.split_once('=')?;
+    let value = value.trim();
+    let path = match value.strip_prefix(['"', '\'']) {
+        Some(quoted) => quoted.split_once(value.chars().next()?)?.0,
+        None => value.split(" #").next()?.trim_end(),
+    };
+
+    let (start, rest) = path.trim_start_matches("sqlite:").split_once('\\')?;
+    let is_drive = matches!(start.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic());
+    let is_path = (is_drive || matches!(start, "." | "..")) && !rest.starts_with('\\');
+    is_path.then(|| {
+        format!(
+            "{name}=\"{}\"",
+            path.replace('\\', r"\\").replace('$', r"\$")
+        )
+    })
+}
+
+/// Warns of text that the file loses. There, `$name` stands for a variable, so a password with a `$` is cut unless it
+/// is in single quotes. `is_in_file` says whether the file itself sets a variable.
+fn warn_of_lost_text(text: &str, is_in_file: impl Fn(&str) -> bool) {
     let is_set = |name: &str| is_in_file(name) || std::env::var_os(name).is_some();
-    let text = std::fs::read_to_string(".env").unwrap_or_default();
     for (number, line) in (1..).zip(text.lines()) {
         if loses_text(line, is_set) {
             eprintln!(
@@ -30,6 +82,32 @@ fn loses_text(line: &str, is_set: impl Fn(&str) -> bool) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn value_of(line: &str) -> String {
+        let line = with_quoted_path(line).unwrap_or_else(|| line.to_owned());
+        parse(&line).unwrap().remove(0).1
+    }
+
+    #[test]
+    fn a_windows_path_keeps_its_backslashes_with_any_quotes_or_none() {
+        for path in [
+            r"C:\new\Ann Lee\$x",
+            r"d:\",
+            r".\notes",
+            r"sqlite:C:\a\n.db",
+        ] {
+            for quote in ["", "'", "\""] {
+                assert_eq!(value_of(&format!("A={quote}{path}{quote} # where")), path);
+            }
+        }
+    }
+
+    #[test]
+    fn other_values_keep_their_escapes() {
+        assert_eq!(value_of(r"A=C:\\new"), r"C:\new");
+        assert_eq!(value_of(r"A=x\$y"), "x$y");
+        assert_eq!(value_of(r#"A="one\ntwo""#), "one\ntwo");
+    }
 
     #[test]
     fn only_a_dollar_sign_before_an_unset_variable_loses_text() {

@@ -1,4 +1,4 @@
-//! Lists the known settings, and words the warning about a variable that is not one of them.
+//! Lists the known settings, and words what is said about a variable or a key that is not one of them.
 
 use super::people::IssuerSettings;
 use super::{Environment, NOT_SETTINGS, PASSWORDS, Settings};
@@ -6,8 +6,10 @@ use parlor_model::spelling::nearest;
 use serde_json::Value;
 
 const PREFIX: &str = "PARLOR_";
+/// The remedy for a name that resembles no setting.
+const LISTED: &str = "`parlor config` lists the settings";
 /// The table whose keys are chosen by the operator.
-const PRICES: &str = "prices.";
+pub(super) const PRICES: &str = "prices.";
 
 /// The dotted key of every setting, whether or not it has a value by default.
 pub(super) struct KnownSettings(Vec<String>);
@@ -33,6 +35,47 @@ impl KnownSettings {
         key.starts_with(PRICES) || self.0.iter().any(|known| known == key)
     }
 
+    /// True for a table of settings, such as `limits`.
+    pub(super) fn is_table(&self, key: &str) -> bool {
+        !key.is_empty() && self.0.iter().any(|known| split(known).0 == key)
+    }
+
+    /// The message about an unknown dotted key in the settings file, and its remedy.
+    pub(super) fn unknown_key(&self, key: &str) -> (String, String) {
+        let (table, name) = split(key);
+        let shown = name.escape_debug();
+        let message = match table {
+            "" => format!("unknown setting '{shown}'"),
+            _ => format!("unknown setting '{shown}' in [{}]", table.escape_debug()),
+        };
+
+        let all = || self.0.iter().map(|known| split(known));
+        let joined = format!("{table}_{name}");
+        let ending = format!("_{name}");
+        let similar = nearest(name, all().map(|(_, name)| name));
+        let meant = all()
+            .find(|(_, known)| *known == name || *known == joined)
+            .or_else(|| all().find(|(_, known)| Some(*known) == similar))
+            .or_else(|| all().find(|(_, known)| known.ends_with(&ending)));
+        let Some((right_table, right_name)) = meant else {
+            // That command fails too while the file has a mistake.
+            return (message, format!("remove the line; after that, {LISTED}"));
+        };
+
+        let place = match right_table {
+            "" => "above the first table".to_owned(),
+            _ => format!("below the line [{right_table}]"),
+        };
+        let remedy = if right_table == table {
+            format!("did you mean '{right_name}'?")
+        } else if right_name == name {
+            format!("move it {place}")
+        } else {
+            format!("write '{right_name}' {place}")
+        };
+        (message, remedy)
+    }
+
     /// The warning about an unknown variable. It never quotes the value, which may be a secret
     /// under a misspelt name.
     pub(super) fn warning(&self, variable: &str, origin: &str) -> String {
@@ -52,8 +95,13 @@ impl KnownSettings {
         let meant = names.clone().find(|known| known.ends_with(&in_table));
         let remedy = match meant.or_else(|| nearest(name, names)) {
             Some(near) => format!("did you mean {PREFIX}{near}?"),
-            None => "`parlor config` lists the settings".to_owned(),
+            None => LISTED.to_owned(),
         };
         format!("{variable} in {origin} is not a setting and has no effect: {remedy}")
     }
+}
+
+/// The table and the name of a dotted key. The table is empty for a setting at the top of the file.
+fn split(key: &str) -> (&str, &str) {
+    key.split_once('.').unwrap_or(("", key))
 }

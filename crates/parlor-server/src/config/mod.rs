@@ -6,9 +6,11 @@
 pub mod bus_prefix;
 pub mod connected_model;
 mod dotenv;
+mod file;
 pub(crate) mod keys;
 mod known;
 mod page_limits;
+mod paths;
 mod people;
 mod redact;
 mod retention;
@@ -16,6 +18,7 @@ mod sampling;
 mod urls;
 
 use self::connected_model::ConnectedModel;
+use self::file::SettingsFile;
 use self::known::KnownSettings;
 use self::people::IssuerSettings;
 pub use self::redact::redact;
@@ -32,6 +35,7 @@ use parlor_model::retention::{Retention, RetentionSetting};
 use parlor_model::world::{Pace, WhenWatched};
 use parlor_ports::model_connector::ModelLimits;
 use parlor_workers::companions::GenerationOptions;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -87,12 +91,13 @@ pub(crate) const AUTO: &str = "auto";
 const EMBEDDED_CHAIN: u16 = 32;
 
 /// The settings in force.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
     /// The message bus: `embedded`, `amqp://..` or `kafka://..`.
     pub bus: String,
     /// The prefix of all names on the bus.
+    #[schemars(with = "String")]
     pub bus_prefix: BusPrefix,
     /// The database: `sqlite`, `sqlite:FILE`, `postgres://..`, or `memory`, which keeps nothing.
     pub store: String,
@@ -102,6 +107,7 @@ pub struct Settings {
     /// `anthropic:MODEL` or `ollama:MODEL[@URL]`.
     pub llm: String,
     /// How long a language model may take to begin its reply. Unless this is set, one at an `http://` address gets 5m.
+    #[schemars(with = "String")]
     pub llm_timeout: Pace,
     /// The maximum number of attempts per call.
     pub llm_attempts_max: u32,
@@ -144,21 +150,26 @@ pub struct Settings {
     /// How long the worlds' own life is kept, overriding their files: `30d`, `1y` or `keep`. With `world`, the values in
     /// the files apply again. The store remembers the setting, and a shorter value waits for a day or for `parlor retention
     /// --confirm`.
+    #[schemars(with = "String")]
     pub retention: Option<RetentionSetting>,
     /// How long people's chats, rooms and notebooks are kept after their last use: `90d`, `1y` or `keep`. The store
     /// remembers it in the same way.
+    #[schemars(with = "String")]
     pub talk_retention: Retention,
     /// The disk space available to the store, used to estimate when it will be full. Parlor can't
     /// see PostgreSQL's disk.
     pub store_capacity_bytes: Option<u64>,
     /// How long a server or `migrate` waits at its start for a broker or a database, and `watch` for a server.
+    #[schemars(with = "String")]
     pub wait: Pace,
     /// Pause between lines; overrides the worlds' own.
+    #[schemars(with = "String")]
     pub pace: Option<Pace>,
     /// The random seed; overrides the worlds' own. If neither is set, each run has a new one.
     pub seed: Option<u64>,
     /// Address of the HTTP listener.
     #[serde(deserialize_with = "crate::addresses::listen_setting")]
+    #[schemars(with = "serde_json::Value")]
     pub listen: SocketAddr,
     /// `host:port` of the role that signs people in. If unset, this process does it.
     pub auth_addr: Option<String>,
@@ -181,14 +192,17 @@ pub struct Settings {
     /// Whether the web page is served beside the API.
     pub web: bool,
     /// Who may operate the server over HTTP: `loopback` (its own machine, and administrators), `open` or `off`.
+    #[schemars(with = "String")]
     pub ops: OpsSetting,
     /// Who may create an account: `open`, `invitation` or `closed`.
+    #[schemars(with = "String")]
     pub sign_up: SignUp,
     /// Treats every world as if it had `access = "session"`, so that nobody uses a model without an account or a key.
     pub require_sign_in: bool,
     /// Whether the first lines of a chat need no account; overrides the worlds' own setting.
     pub guests: Option<bool>,
     /// What a quiet world does while somebody watches: `scripted`, `model` or `replay`; overrides the worlds' own.
+    #[schemars(with = "String")]
     pub when_watched: Option<WhenWatched>,
     /// An issuer whose tokens are accepted in addition to the server's own.
     pub issuer: Option<IssuerSettings>,
@@ -198,6 +212,7 @@ pub struct Settings {
     /// The log filter, by level or target: `info`, `warn,parlor_bus=debug`.
     pub log: String,
     /// `text`, or `json` for one object per line.
+    #[schemars(with = "String")]
     pub log_format: LogFormat,
     /// The file for a server's log. If unset, it goes to standard error.
     pub log_file: Option<PathBuf>,
@@ -208,7 +223,7 @@ pub struct Settings {
 }
 
 /// Where "Connect a model" looks for programs that serve models. With `none` it doesn't look for that one.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LocalAddresses {
     /// Where "Connect a model" looks for Ollama; `none` skips it.
@@ -220,7 +235,7 @@ pub struct LocalAddresses {
 }
 
 /// Limits on incoming requests.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Limits {
     /// Longest message, in bytes.
@@ -239,7 +254,7 @@ pub struct Limits {
 }
 
 /// Tuning parameters of the adapters.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Tuning {
     /// The maximum number of unacknowledged deliveries per consumer.
@@ -303,8 +318,10 @@ impl Config {
         };
 
         let mut figment = Figment::from(Serialized::defaults(Settings::defaults(&env)));
-        if file.is_file() {
-            figment = figment.merge(Toml::file_exact(file));
+        let file = file.is_file().then(|| SettingsFile::read(file));
+        let file = file.transpose()?;
+        if let Some(file) = &file {
+            figment = figment.merge(file);
         }
 
         let aliases = ALIASES.map(|(variable, key)| (variable, key.to_owned()));
@@ -334,7 +351,11 @@ impl Config {
             }
         }
 
-        Self::from_layers(figment, env, warnings)
+        // The file's own check knows lines and remedies, which the error of the merged layers doesn't.
+        Self::from_layers(figment, env, warnings).map_err(|error| {
+            let problems = file.and_then(|file| file.problems(&known));
+            problems.map_or(error, |problems| anyhow::anyhow!("{problems}"))
+        })
     }
 
     /// Loads the settings of a server that is embedded in another program. They come only from
@@ -364,6 +385,7 @@ impl Config {
     ) -> anyhow::Result<Self> {
         let mut settings: Settings = figment.extract().map_err(explain)?;
         settings.check_sampling()?;
+        settings.check_paths()?;
         settings.store = without_driver(&settings.store);
 
         for (key, variable) in PASSWORDS {
@@ -514,11 +536,7 @@ impl Settings {
 
     fn defaults(env: &Environment) -> Self {
         let var = |name: &str| env.get(name).map(|(value, _)| value.as_str());
-        let data_dir = match (var("XDG_DATA_HOME"), var("HOME")) {
-            (Some(data), _) => Path::new(data).join("parlor"),
-            (None, Some(home)) => Path::new(home).join(".local/share/parlor"),
-            (None, None) => PathBuf::from("parlor-data"),
-        };
+        let data_dir = parlor_os::process::data_dir(var).unwrap_or_else(|| "parlor-data".into());
         let load = parlor_workers::worker::character::Concurrency::default();
         let llm = parlor_dialect::llm::ClientOptions::default();
         Self {
@@ -600,12 +618,8 @@ impl Settings {
 /// The environment, on top of `.env` in the working directory; an empty variable counts as unset.
 fn environment() -> anyhow::Result<Environment> {
     let mut env = BTreeMap::new();
-    if Path::new(".env").is_file() {
-        for pair in dotenvy::from_path_iter(".env").context(".env can't be read")? {
-            let (name, value) = pair.context(".env has a line that is not NAME=value")?;
-            env.insert(name, (value, ".env"));
-        }
-        dotenv::warn_of_lost_text(|name| env.contains_key(name));
+    for (name, value) in dotenv::read()? {
+        env.insert(parlor_os::process::variable_name(name), (value, ".env"));
     }
     Ok(with_variables(env))
 }
@@ -613,7 +627,10 @@ fn environment() -> anyhow::Result<Environment> {
 fn with_variables(mut env: Environment) -> Environment {
     for (name, value) in std::env::vars_os() {
         if let (Ok(name), Ok(value)) = (name.into_string(), value.into_string()) {
-            env.insert(name, (value, "the environment"));
+            env.insert(
+                parlor_os::process::variable_name(name),
+                (value, "the environment"),
+            );
         }
     }
     env.retain(|_, (value, _)| !value.is_empty());

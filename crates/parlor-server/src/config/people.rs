@@ -7,10 +7,11 @@ use parlor_dialect::llm::SpendingRules;
 use parlor_gateway::auth::{Issuer, IssuerOptions};
 use parlor_ports::person_usage::PersonLimits;
 use parlor_ports::usage::DailyLimits;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// An identity provider whose tokens are accepted here.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct IssuerSettings {
     /// The `iss` claim of its tokens.
@@ -18,6 +19,7 @@ pub struct IssuerSettings {
     /// The URL of its keys. Defaults to the one in its discovery document.
     jwks_url: Option<String>,
     /// The audience of the tokens for this server: one value, or a list.
+    #[schemars(with = "serde_json::Value")]
     audience: Option<IssuerAudience>,
     /// The claim with the audience. Defaults to `aud`.
     audience_claim: Option<String>,

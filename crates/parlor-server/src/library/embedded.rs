@@ -95,7 +95,7 @@ impl ParlorBuilder {
             .prepare_all_roles(address, None, Starts::None)
             .await?;
         let library = Arc::new(LibraryParts {
-            talks: server.start_all_roles(listener, &roles, None)?,
+            talks: server.start_all_roles(listener, &roles, None).await?,
             auth: server.auth()?,
             clock: server.parts.clock.clone(),
             text_bytes_max: config.settings.limits.message_bytes,

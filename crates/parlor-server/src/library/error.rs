@@ -63,7 +63,9 @@ impl ParlorError {
             TalkError::UnknownWorld { .. } => Self::UnknownWorld(text),
             TalkError::UnknownTalk(_) => Self::UnknownTalk(text),
             TalkError::ClosedWorld(_) | TalkError::NotTheirFact => Self::NotAllowed(text),
-            TalkError::TooManyFacts | TalkError::Playthrough(_) => Self::LimitReached(text),
+            TalkError::TooManyFacts | TalkError::TooManyPersonas | TalkError::Playthrough(_) => {
+                Self::LimitReached(text)
+            }
             TalkError::NoCast => Self::Invalid("name at least one character".to_owned()),
             TalkError::InvalidLine => {
                 Self::Invalid("a line must not be blank or contain a NUL character".to_owned())
@@ -74,6 +76,7 @@ impl ParlorError {
             TalkError::UnknownPlace(_)
             | TalkError::NobodyThere
             | TalkError::InvalidOption(_)
+            | TalkError::UnknownPersona
             | TalkError::InvalidFact
             | TalkError::UnknownFact
             | TalkError::InvalidSaveName

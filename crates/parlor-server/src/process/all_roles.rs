@@ -1,13 +1,29 @@
 //! A process that has all roles: `parlor up`, or Parlor inside another program.
 
 use crate::process::faults;
+use crate::process::opening::WorldOpener;
+use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
-use crate::process::workers::{Starts, WorldRoles};
-use parlor_ports::bundled_worlds::BundledWorlds;
+use crate::process::workers::Starts;
+use crate::process::world_roles::WorldRole;
 use parlor_talks::Talks;
+use parlor_workers::chat::ChatParts;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use tokio::net::TcpListener;
+
+/// The roles of a process that has them all, before they are started.
+pub struct AllRoles {
+    chat: ChatParts,
+    keeper: Arc<RoleKeeper>,
+}
+
+impl AllRoles {
+    /// Returns what opens and closes worlds for these roles.
+    pub fn opener(&self, server: &Server) -> WorldOpener {
+        WorldOpener::new(server, self.keeper.clone())
+    }
+}
 
 impl Server {
     /// Starts what must run before any world does.
@@ -16,7 +32,7 @@ impl Server {
         address: SocketAddr,
         bots: Option<u32>,
         starts: Starts,
-    ) -> anyhow::Result<WorldRoles> {
+    ) -> anyhow::Result<AllRoles> {
         faults::begin(self);
 
         let store = self.parts.store.clone();
@@ -29,24 +45,22 @@ impl Server {
         self.start("all", &[], None, None);
         record(self).await?;
         self.start_upkeep();
-        if self.has_talks() {
-            self.start_webhooks();
-        }
 
         let chat = self.chat_parts(address.to_string(), None);
-        Ok(WorldRoles { chat, bots, starts })
+        let keeper = RoleKeeper::new(self, WorldRole::all(&chat, bots, starts), true);
+        Ok(AllRoles { chat, keeper })
     }
 
-    /// Starts the gateway and the worlds. With `bundled`, more of them can be opened on the page. Returns the
+    /// Starts the gateway and the worlds. With an `opener`, worlds can be opened and edited on the page. Returns the
     /// gateway's service for talks, which must be dropped before the process can finish.
-    pub fn start_all_roles(
+    pub async fn start_all_roles(
         &self,
         listener: TcpListener,
-        roles: &WorldRoles,
-        bundled: Option<Arc<dyn BundledWorlds>>,
+        roles: &AllRoles,
+        opener: Option<WorldOpener>,
     ) -> anyhow::Result<Talks> {
-        let talks = self.start_whole_gateway(listener, roles.chat.clone(), bundled)?;
-        self.start_worlds(roles)?;
+        let talks = self.start_whole_gateway(listener, roles.chat.clone(), opener)?;
+        roles.keeper.start().await?;
         Ok(talks)
     }
 }
@@ -54,12 +68,12 @@ impl Server {
 /// Records the run if a recording was requested, starting where the existing recording ends, or else from now.
 async fn record(server: &mut Server) -> anyhow::Result<()> {
     let parts = &mut server.parts;
-    let (Some(recorder), Some(world)) = (parts.recorder.take(), parts.worlds.first()) else {
+    let (Some(recorder), Some(world)) = (parts.recorder.take(), parts.started.first()) else {
         return Ok(());
     };
 
     let store = parts.store.clone();
-    let world = world.name.clone();
+    let world = world.clone();
     let from = match recorder.last() {
         Some(last) => last,
         None => store.latest_change().await?,

@@ -2,7 +2,6 @@
 
 use crate::ids::random_id;
 use crate::process::server::Server;
-use parlor_engine::settings::rooms::has_talks;
 use parlor_gateway::webhooks::WebhookSender;
 use parlor_model::World;
 use parlor_ports::cache::SessionHolder;
@@ -19,11 +18,7 @@ use std::sync::Arc;
 
 impl Server {
     pub fn has_chat(&self) -> bool {
-        self.parts.worlds.iter().any(|world| world.has_chat())
-    }
-
-    pub fn has_talks(&self) -> bool {
-        self.parts.worlds.iter().any(|world| has_talks(world))
+        self.parts.worlds().iter().any(|world| world.has_chat())
     }
 
     /// Builds the shared parts. `address` is where this process receives updates; `others` sends updates to other
@@ -98,17 +93,6 @@ impl Server {
             lines_per_minute_max: self.parts.settings.limits.lines_per_minute,
             connections_per_account_max: self.parts.settings.limits.connections_per_person,
             ..ChatOptions::default()
-        }
-    }
-
-    /// Makes this process answer the chats of worlds that name no inboxes for them. Every process that accepts lines or
-    /// sweeps the outbox must call this.
-    pub(crate) fn start_local_answers(&self, parts: &ChatParts) {
-        for world in &self.parts.worlds {
-            if has_talks(world) && !world.has_chat() && self.parts.store.keeps_lines() {
-                self.start_responder(world, parts);
-                self.start_dispatcher(world, parts);
-            }
         }
     }
 

@@ -3,10 +3,10 @@
 use crate::config::connected_model::ConnectedModel;
 use crate::config::keys::ANY_MODEL;
 use crate::config::{Config, LocalAddresses};
-use crate::process::catalogue::CatalogueFollower;
 use crate::process::model_slot::{ConfiguredModels, ModelSlot};
 use crate::process::models;
-use crate::process::{own_life, strangers, wiring};
+use crate::process::registry::WorldRegistry;
+use crate::process::{own_life, runtime, strangers};
 use async_trait::async_trait;
 use futures::future::join_all;
 use parlor_dialect::llm::dialect::try_out;
@@ -45,16 +45,21 @@ pub struct LiveConnector {
     pub slot: Arc<ModelSlot>,
     pub runner: Arc<StepRunner>,
     pub clock: Arc<dyn Clock>,
-    /// The follower that rebuilds the running worlds, or the reason why they can't be rebuilt with another model.
-    pub follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
+    pub registry: Arc<WorldRegistry>,
+    /// The reason why the running worlds can't be rebuilt with another model, if there is one.
+    pub obstacle: Option<ConnectObstacle>,
 }
 
 impl LiveConnector {
-    fn follower(&self) -> Result<&CatalogueFollower, ConnectObstacle> {
-        let follower = self.follower.as_deref().map_err(Clone::clone)?;
+    fn check_can_rebuild(&self) -> Result<(), ConnectObstacle> {
+        self.obstacle.clone().map_or(Ok(()), Err)
+    }
+
+    fn check_can_connect(&self) -> Result<(), ConnectObstacle> {
+        self.check_can_rebuild()?;
         match self.slot.current().config.source_of_llm() {
             Some(source) => Err(ConnectObstacle::Setting(source)),
-            None => Ok(follower),
+            None => Ok(()),
         }
     }
 
@@ -64,7 +69,7 @@ impl LiveConnector {
         access: &ProviderAccess,
         model: &str,
     ) -> Result<ConnectedModel, ConnectError> {
-        self.follower()?;
+        self.check_can_connect()?;
         let current = self.slot.current();
         let model = NamedModel::new(
             &access.provider,
@@ -153,25 +158,25 @@ impl LiveConnector {
 
     /// Stores the choice and rebuilds every world with it. Everything that can fail is checked before the first change.
     async fn switch(&self, connected: Option<ConnectedModel>) -> Result<(), ConnectError> {
-        let follower = self.follower()?;
+        self.check_can_connect()?;
         // No cast changes while this lock is held, so no world is replaced by an older version or rebuilt with the old
         // models.
-        let _casts = follower.casts.lock().await;
+        let _held = self.registry.hold().await;
 
         let worlds = self.runner.worlds().all();
         let next = self.slot.prepare(self.config_with(connected));
         let next = next.map_err(invalid)?;
         check_worlds(&worlds, &next).map_err(invalid)?;
         self.slot.switches.forget_all().map_err(not_saved)?;
-        let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         save(&next.config)?;
         let model = next.config.settings.llm.clone();
         strangers::warn(&worlds, &next.config);
         self.slot.replace(next);
 
-        follower.runner.let_decide(deciders);
-        rebuild(follower, &worlds)?;
+        self.runner.let_decide(deciders);
+        self.registry.rebuild().map_err(invalid)?;
         tracing::info!(model, "the operator changed the language model");
         Ok(())
     }
@@ -190,12 +195,12 @@ impl ModelConnector for LiveConnector {
 
     fn own_life(&self, world: &World, pace: Duration) -> Option<OwnLife> {
         let runtime = self.runner.runtime(&world.name)?;
-        own_life::of(&runtime.engine, &self.slot, pace, self.follower.is_ok())
+        own_life::of(&runtime.engine, &self.slot, pace, self.obstacle.is_none())
     }
 
     async fn switch_own_life(&self, world: &World, uses_model: bool) -> Result<(), ConnectError> {
-        let follower = self.follower.as_deref().map_err(Clone::clone)?;
-        let _casts = follower.casts.lock().await;
+        self.check_can_rebuild()?;
+        let _held = self.registry.hold().await;
         if self.own_life(world, Duration::ZERO).is_none() {
             let why = "no model speaks among this world's characters: connect one, and give them a dialect of kind llm";
             return if uses_model {
@@ -211,7 +216,8 @@ impl ModelConnector for LiveConnector {
             .set(&world.name, uses_model, &current.config)
             .map_err(not_saved)?;
 
-        let deciders = wiring::decision_models(&self.runner.worlds().all(), current.models.clone());
+        let deciders =
+            runtime::decision_models(&self.runner.worlds().all(), current.models.clone());
         self.runner.let_decide(deciders.map_err(invalid)?);
         tracing::info!(world.name = %world.name, uses_model, "the operator switched a world's own life");
         Ok(())
@@ -236,18 +242,18 @@ impl ModelConnector for LiveConnector {
             }),
             is_connected: connected.is_some(),
             keeps_key: connected.is_some_and(|connected| connected.key.is_some()),
-            obstacle: self.follower().err(),
+            obstacle: self.check_can_connect().err(),
             key_variables: key_variables.collect(),
             warning: strangers::warning(&worlds, &current.config),
             limits: current.config.settings.model_limits(),
             fixed_limits: current.config.fixed_limits(),
-            can_change_limits: self.follower.is_ok(),
+            can_change_limits: self.obstacle.is_none(),
             scripted_worlds: scripted.map(|world| world.name.clone()).collect(),
         }
     }
 
     async fn discover(&self) -> Result<Vec<LocalProvider>, ConnectError> {
-        self.follower()?;
+        self.check_can_connect()?;
         let current = self.slot.current();
         let settings = &current.config.settings;
         let mut endpoints = local_endpoints(&settings.llm_local)?;
@@ -280,8 +286,8 @@ impl ModelConnector for LiveConnector {
     }
 
     async fn set_limits(&self, limits: ModelLimits) -> Result<(), ConnectError> {
-        let follower = self.follower.as_deref().map_err(Clone::clone)?;
-        let _casts = follower.casts.lock().await;
+        self.check_can_rebuild()?;
+        let _held = self.registry.hold().await;
 
         let worlds = self.runner.worlds().all();
         let config = self.slot.current().config.with_page_limits(limits);
@@ -289,12 +295,12 @@ impl ModelConnector for LiveConnector {
             .slot
             .prepare(config.map_err(invalid)?)
             .map_err(invalid)?;
-        let deciders = wiring::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
+        let deciders = runtime::decision_models(&worlds, next.models.clone()).map_err(invalid)?;
 
         next.config.save_page_limits().map_err(not_saved)?;
         self.slot.replace(next);
-        follower.runner.let_decide(deciders);
-        rebuild(follower, &worlds)?;
+        self.runner.let_decide(deciders);
+        self.registry.rebuild().map_err(invalid)?;
         tracing::info!(
             ?limits,
             "the operator changed the limits of the language model"
@@ -324,15 +330,6 @@ impl ModelConnector for LiveConnector {
     async fn disconnect(&self) -> Result<(), ConnectError> {
         self.switch(None).await
     }
-}
-
-/// Rebuilds the running worlds with the models that are now in the slot.
-fn rebuild(follower: &CatalogueFollower, worlds: &[Arc<World>]) -> Result<(), ConnectError> {
-    for world in worlds {
-        let runtime = (follower.recast)(world.clone()).map_err(invalid)?;
-        follower.runner.recast(runtime);
-    }
-    Ok(())
 }
 
 /// A field of a form, unless it was left empty.

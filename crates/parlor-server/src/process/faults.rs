@@ -6,7 +6,7 @@ use crate::process::server::Server;
 /// shutdown, so that none delays it.
 pub fn begin(server: &Server) {
     let bus = server.parts.bus.clone();
-    let worlds = &server.parts.worlds;
+    let worlds = server.parts.worlds();
     let Some(switches) = bus.faults() else {
         for world in worlds.iter().filter(|world| !world.faults.is_empty()) {
             tracing::warn!(world.name = %world.name, "the world's [[faults]] stay off: they need parlor up --faults");

@@ -3,9 +3,12 @@
 use crate::flags::OpsSetting;
 use crate::ids::random_id;
 use crate::process::connector::LiveConnector;
+use crate::process::editor::LiveEditor;
+use crate::process::opening::WorldOpener;
 use crate::process::server::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_ports::world_editor::WorldEditor;
 use parlor_talks::Talks;
 use parlor_workers::CompletionService;
 use parlor_workers::chat::ChatParts;
@@ -24,7 +27,7 @@ impl Server {
     ) -> anyhow::Result<()> {
         let mut options = self.gateway_options()?;
         options.chat_endpoint = options.upstreams.chat.is_none() && !self.has_chat();
-        self.start_local_answers(&chat);
+        options.world_editor = self.world_editor(None);
         self.serve_gateway(listener, options, chat);
         Ok(())
     }
@@ -34,11 +37,14 @@ impl Server {
         &self,
         listener: TcpListener,
         chat: ChatParts,
-        bundled_worlds: Option<Arc<dyn BundledWorlds>>,
+        opener: Option<WorldOpener>,
     ) -> anyhow::Result<Talks> {
         let options = GatewayOptions {
             chat_endpoint: true,
-            bundled_worlds,
+            bundled_worlds: opener
+                .clone()
+                .map(|opener| Arc::new(opener) as Arc<dyn BundledWorlds>),
+            world_editor: opener.and_then(|opener| self.world_editor(Some(opener))),
             ..self.gateway_options()?
         };
         Ok(self.serve_gateway(listener, options, chat))
@@ -61,7 +67,11 @@ impl Server {
         let talks = options.talks();
         let gateway = Gateway::new(options);
         let router = gateway.router();
-        for world in &self.parts.worlds {
+        let worlds = self.parts.worlds();
+        for world in worlds
+            .iter()
+            .filter(|world| self.parts.started.contains(&world.name))
+        {
             if let Some(port) = world.trigger.port {
                 self.listen_on_second_port(port, &listener, &router);
             }
@@ -82,6 +92,12 @@ impl Server {
         self.lifecycle.vital(name, serving);
     }
 
+    /// The editor for worlds, unless a saved file would have no effect.
+    fn world_editor(&self, opener: Option<WorldOpener>) -> Option<Arc<dyn WorldEditor>> {
+        let editor = || Arc::new(LiveEditor::new(&self.parts, opener)) as Arc<dyn WorldEditor>;
+        self.parts.registry.follows_files().then(editor)
+    }
+
     /// The options of a gateway without chat and rooms.
     fn gateway_options(&self) -> anyhow::Result<GatewayOptions> {
         let parts = &self.parts;
@@ -90,11 +106,13 @@ impl Server {
         Ok(GatewayOptions {
             worlds: parts.runner.worlds().clone(),
             bundled_worlds: None,
+            world_editor: None,
             models: Arc::new(LiveConnector {
                 slot: parts.models.clone(),
                 runner: parts.runner.clone(),
                 clock: parts.clock.clone(),
-                follower: parts.model_follower.clone(),
+                registry: parts.registry.clone(),
+                obstacle: parts.model_obstacle.clone(),
             }),
             store: parts.store.clone(),
             quota: request_quota(parts.cache.clone(), settings.limits.lines_per_minute),

@@ -8,6 +8,7 @@ use parlor_model::world::{InboxKind, Topology};
 use parlor_model::{Character, Origin, World};
 use parlor_ports::PortResult;
 use parlor_ports::bus::Bus;
+use std::collections::HashSet;
 use std::sync::Arc;
 
 /// Declares everything that a world needs on the bus, except the inboxes that belong to its bots.
@@ -31,7 +32,7 @@ pub(super) async fn declare_newcomers(
 }
 
 /// The inboxes of these characters, without the one in which the whole world's answers wait.
-pub(super) fn topology_of(world: &World, characters: &[Arc<Character>]) -> Topology {
+fn topology_of(world: &World, characters: &[Arc<Character>]) -> Topology {
     let mut topology = world.topology_of_all(characters);
     let answers = world.routing.answers.as_ref();
     topology
@@ -54,4 +55,49 @@ fn split(world: &World, cast: &[Arc<Character>]) -> (Vec<Arc<Character>>, Vec<Ar
             world.routing.inbox == InboxKind::Character || character.inbox.is_some();
         character.origin == Origin::Registered && has_own_inbox
     })
+}
+
+/// Declares what a world needs on the bus. If the bus refuses that for the characters who joined its cast, the world
+/// continues with the cast in its `file`.
+pub(super) async fn declare(
+    bus: &dyn Bus,
+    world: &mut Arc<World>,
+    file: &Arc<World>,
+) -> anyhow::Result<()> {
+    match declare_world(bus, world).await {
+        Err(error) if !error.is_retryable() && !Arc::ptr_eq(world, file) => {
+            tracing::warn!(world.name = %file.name, %error,
+                "the catalogue's characters are left out of the cast: remove those that the bus refuses from the catalogue");
+            bus.declare(&file.topology()).await?;
+            *world = file.clone();
+        }
+        declared => declared?,
+    }
+    Ok(())
+}
+
+/// The characters of `world` that `other` lacks, or has with a different inbox.
+///
+/// Unchanged characters are recognized by their address in memory, because a cast may have a million bots.
+pub(super) fn missing_from(other: &World, world: &World) -> Vec<Arc<Character>> {
+    let is_missing = |character: &&Arc<Character>| {
+        other.character(&character.slug).is_none_or(|same| {
+            !Arc::ptr_eq(same, character) && other.inbox_of(same) != world.inbox_of(character)
+        })
+    };
+    world.cast.iter().filter(is_missing).cloned().collect()
+}
+
+/// The inboxes that a world had `before` and no longer needs `now`.
+pub(super) fn unused_inboxes(before: &World, now: &World) -> Vec<String> {
+    let of_departed = topology_of(before, &missing_from(now, before)).inboxes;
+    let gone = of_departed.into_iter().map(|binding| binding.inbox);
+    if now.routing.inbox == InboxKind::Character {
+        return gone.collect();
+    }
+
+    // A character that stays may share the inbox.
+    let kept = now.topology().inboxes.into_iter();
+    let kept: HashSet<_> = kept.map(|binding| binding.inbox).collect();
+    gone.filter(|inbox| !kept.contains(inbox)).collect()
 }

@@ -2,10 +2,11 @@
 
 use futures::future::BoxFuture;
 use futures::{FutureExt, TryFutureExt};
+use parlor_os::StopRequest;
+use parlor_os::signals::StopListener;
 use std::io;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::Mutex;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -20,7 +21,7 @@ pub struct Lifecycle {
     pub shutdown: CancellationToken,
     /// The task tracker and the shutdown token of the whole process, if this is the lifecycle of a part of it.
     whole: Option<(TaskTracker, CancellationToken)>,
-    signals: Option<Arc<Mutex<[Signal; 2]>>>,
+    signals: Option<Arc<Mutex<StopListener>>>,
     /// Why the process is ending, if a vital task failed.
     failure: Arc<OnceLock<String>>,
 }
@@ -28,10 +29,9 @@ pub struct Lifecycle {
 impl Lifecycle {
     /// Installs the handlers that make a signal stop the process gracefully. Call it before announcing readiness.
     pub fn new() -> io::Result<Self> {
-        let interrupt = signal(SignalKind::interrupt())?;
-        let terminate = signal(SignalKind::terminate())?;
+        let signals = StopListener::new(&[StopRequest::Interrupt, StopRequest::Terminate])?;
         Ok(Self {
-            signals: Some(Arc::new(Mutex::new([interrupt, terminate]))),
+            signals: Some(Arc::new(Mutex::new(signals))),
             ..Self::without_signals()
         })
     }
@@ -115,10 +115,8 @@ impl Lifecycle {
         };
 
         let mut signals = signals.lock().await;
-        let [interrupt, terminate] = &mut *signals;
         tokio::select! {
-            _ = interrupt.recv() => {}
-            _ = terminate.recv() => {}
+            () = signals.next() => {}
             () = self.shutdown.cancelled() => {}
         }
 
@@ -126,8 +124,7 @@ impl Lifecycle {
         self.tasks.close();
         tokio::select! {
             () = self.tasks.wait() => {}
-            _ = interrupt.recv() => tracing::warn!("stopped at once"),
-            _ = terminate.recv() => tracing::warn!("stopped at once"),
+            () = signals.next() => tracing::warn!("stopped at once"),
             () = tokio::time::sleep(GRACE_PERIOD) => {
                 tracing::warn!(seconds = GRACE_PERIOD.as_secs(), "some tasks did not end in time");
             }

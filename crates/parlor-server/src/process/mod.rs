@@ -1,11 +1,12 @@
 //! How a server process is put together, started and stopped.
 
+mod admission;
 pub mod all_roles;
 pub mod auth;
-pub mod capabilities;
 pub mod catalogue;
 pub mod chat;
 pub mod connector;
+mod editor;
 pub mod faults;
 pub mod gateway;
 pub mod gauges;
@@ -14,7 +15,6 @@ pub mod lifecycle;
 pub mod model_slot;
 pub mod models;
 pub mod one_role;
-mod open_files;
 pub mod opened_file;
 pub mod opening;
 pub mod own_life;
@@ -22,10 +22,14 @@ mod own_life_switches;
 pub mod ownership;
 pub mod presence;
 pub mod recording;
+pub mod registry;
 pub mod resolve;
+mod role_keeper;
+mod runtime;
 pub mod schedule;
 pub mod server;
 pub mod steps;
 pub mod strangers;
 pub mod wiring;
 pub mod workers;
+mod world_roles;

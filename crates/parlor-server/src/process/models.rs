@@ -293,6 +293,15 @@ pub fn in_words(worlds: &[Arc<World>], settings: &Settings, keys: &ProviderKeys)
     }
 }
 
+/// Everything in a valid world that is worth a warning.
+pub fn warnings(world: &World) -> Vec<String> {
+    endless(world)
+        .map(str::to_owned)
+        .into_iter()
+        .chain(world.remarks())
+        .collect()
+}
+
 /// The warning for a world that would call a language model forever, whichever model it is. `None` if something
 /// limits the calls.
 pub fn endless(world: &World) -> Option<&'static str> {

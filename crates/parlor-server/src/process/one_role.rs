@@ -2,9 +2,11 @@
 
 use crate::config::Settings;
 use crate::ids::random_id;
+use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
 use crate::process::wiring;
 use crate::process::workers::Starts;
+use crate::process::world_roles::WorldRole;
 use anyhow::Context;
 use anyhow::bail;
 use clap::ValueEnum;
@@ -92,85 +94,76 @@ pub async fn start(
     };
     let address = deliveries.as_ref().map(|(_, address)| address.clone());
     server.start(&role.name(), &options.names, options.supervised_as, address);
-    start_role(server, role, options, listener, deliveries)
+
+    let roles = start_role(server, role, options, listener, deliveries)?;
+    // Without chat there is no dispatcher, which would otherwise send the webhooks.
+    let sends_webhooks = role == RoleName::Relay && !server.has_chat();
+    RoleKeeper::new(server, roles, sends_webhooks).start().await
 }
 
+/// Starts what a role does for the whole process. Returns the roles that it takes in each world.
 fn start_role(
     server: &Server,
     role: RoleName,
     options: &RoleOptions,
     listener: TcpListener,
     deliveries: Option<(TcpListener, String)>,
-) -> anyhow::Result<()> {
+) -> anyhow::Result<Vec<WorldRole>> {
     let parts = &server.parts;
-    let worlds = &server.parts.worlds;
-    let chat_worlds = worlds.iter().filter(|world| world.has_chat());
+    let names = options.names.clone();
     let mut trigger = None;
     let mut sign_in = None;
     let mut chat_endpoint = None;
 
-    match role {
+    let roles = match role {
         RoleName::Gateway => {
             let chat = match deliveries {
                 Some((listener, address)) => chat_parts_with_deliveries(server, listener, address),
                 None => chat_parts_without_deliveries(server),
             };
-            return server.start_gateway(listener, chat);
+            server.start_gateway(listener, chat.clone())?;
+            return Ok(vec![WorldRole::LocalAnswers(chat)]);
         }
-        RoleName::Characters => return server.start_characters_api(listener),
+        RoleName::Characters => {
+            server.start_characters_api(listener)?;
+            return Ok(Vec::new());
+        }
         RoleName::Character => {
-            start_character_role(server, options)?;
-            trigger = server.trigger_of(&options.names);
+            trigger = server.trigger_of(&names);
+            vec![character_role(server, options)?]
         }
-        RoleName::Auth => sign_in = Some(server.auth_service()?),
-        RoleName::Place => {
-            for world in worlds {
-                server.start_places(world, &options.names)?;
-            }
+        RoleName::Auth => {
+            sign_in = Some(server.auth_service()?);
+            Vec::new()
         }
-        RoleName::Bot => {
-            for world in worlds {
-                server.start_bots(
-                    world,
-                    &options.names,
-                    options.count,
-                    options.dialect.clone(),
-                )?;
-            }
-        }
-        RoleName::Directory => {
-            for world in worlds.iter().filter(|world| world.has_bots()) {
-                server.start_directory(world);
-            }
-        }
-        RoleName::Jobs => {
-            for world in worlds {
-                server.start_jobs(world, options.starts);
-                server.start_schedule(world)?;
-            }
-        }
+        RoleName::Place if names.is_empty() => vec![WorldRole::Places(names)],
+        RoleName::Place => vec![WorldRole::Places(names), WorldRole::PlaceWatch],
+        RoleName::Bot => vec![WorldRole::Bots {
+            names,
+            count: options.count,
+            dialect: options.dialect.clone(),
+        }],
+        RoleName::Directory => vec![WorldRole::Directory],
+        RoleName::Jobs => vec![WorldRole::Jobs(options.starts), WorldRole::Schedule],
         RoleName::ChatWs => {
             let (listener, address) = deliveries.context("a chat-ws listens for updates")?;
-            chat_endpoint = Some(start_chat_ws(server, listener, address)?);
+            let chat = chat_parts_with_deliveries(server, listener, address);
+            chat_endpoint = Some(start_chat_ws(server, chat.clone())?);
+            vec![WorldRole::LocalAnswers(chat)]
         }
-        RoleName::Mind => {
-            let chat = chat_parts_without_deliveries(server);
-            chat_worlds.for_each(|world| server.start_responder(world, &chat));
-        }
+        RoleName::Mind => vec![WorldRole::Responder(chat_parts_without_deliveries(server))],
         RoleName::Dispatcher => {
-            let chat = chat_parts_without_deliveries(server);
             server.start_webhooks();
-            chat_worlds.for_each(|world| server.start_dispatcher(world, &chat));
+            vec![WorldRole::Dispatcher(chat_parts_without_deliveries(server))]
         }
         RoleName::Relay => {
             server.start_upkeep();
-            server.start_local_answers(&chat_parts_without_deliveries(server));
-            // Without chat there is no dispatcher, which would otherwise send the webhooks.
-            if server.has_talks() && !server.has_chat() {
-                server.start_webhooks();
-            }
+            vec![
+                WorldRole::LocalAnswers(chat_parts_without_deliveries(server)),
+                WorldRole::Journeys,
+            ]
         }
-    }
+    };
 
     let router = role_router(RoleListener {
         role: role.name(),
@@ -183,25 +176,22 @@ fn start_role(
         chat_endpoint,
     });
     server.serve("listener", listener, router);
-    Ok(())
+    Ok(roles)
 }
 
-/// Starts the characters that the options select, in every world. Fails if a world has chat.
-fn start_character_role(server: &Server, options: &RoleOptions) -> anyhow::Result<()> {
-    for world in &server.parts.worlds {
-        if world.has_chat() {
-            bail!(
-                "the characters of '{}' answer people: run its mind and its dispatcher",
-                world.name
-            );
-        }
-        match options.names.as_slice() {
-            [] if options.newcomers => server.start_cast(world, CastFilter::Newcomers),
-            [] => server.start_cast(world, CastFilter::All),
-            names => server.start_characters(world, names)?,
-        }
+/// The role for the characters that the options select. Fails if a world has chat.
+fn character_role(server: &Server, options: &RoleOptions) -> anyhow::Result<WorldRole> {
+    if let Some(world) = server.parts.worlds().iter().find(|world| world.has_chat()) {
+        bail!(
+            "the characters of '{}' answer people: run its mind and its dispatcher",
+            world.name
+        );
     }
-    Ok(())
+    Ok(match options.names.as_slice() {
+        [] if options.newcomers => WorldRole::Cast(CastFilter::Newcomers),
+        [] => WorldRole::Cast(CastFilter::All),
+        names => WorldRole::Characters(names.to_vec()),
+    })
 }
 
 /// The listener at which other processes push updates to this one, and the address that they use for it.
@@ -216,13 +206,7 @@ async fn deliveries(settings: &Settings) -> anyhow::Result<(TcpListener, String)
 }
 
 /// Starts the service of a `chat-ws`.
-fn start_chat_ws(
-    server: &Server,
-    deliveries: TcpListener,
-    address: String,
-) -> anyhow::Result<ChatEndpoint> {
-    let chat = chat_parts_with_deliveries(server, deliveries, address);
-    server.start_local_answers(&chat);
+fn start_chat_ws(server: &Server, chat: ChatParts) -> anyhow::Result<ChatEndpoint> {
     Ok(ChatEndpoint {
         worlds: server.parts.runner.worlds().clone(),
         chat: server.start_chat(chat),

@@ -1,24 +1,23 @@
-//! The file that remembers which bundled worlds were opened.
+//! The file that remembers which worlds were opened.
 //!
 //! One data directory can be used with different sets of worlds, so each list is stored under the worlds that the
 //! server was started with: `{"friends": ["hogwarts"]}` adds nothing to `parlor up marla.toml`.
 
 use crate::data_dir::replace_file;
 use anyhow::Context;
-use parlor_model::World;
+use parlor_model::Slug;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
-use std::sync::Arc;
 
 const FILE: &str = "opened-worlds.json";
 
 /// The worlds that were opened beside those that a server was `started` with, in their order.
-pub(super) fn read(dir: &Path, started: &[Arc<World>]) -> Vec<String> {
+pub(super) fn read(dir: &Path, started: &[Slug]) -> Vec<String> {
     read_all(dir).remove(&key(started)).unwrap_or_default()
 }
 
-pub(super) fn write(dir: &Path, started: &[Arc<World>], opened: Vec<String>) -> anyhow::Result<()> {
+pub(super) fn write(dir: &Path, started: &[Slug], opened: Vec<String>) -> anyhow::Result<()> {
     let mut all = read_all(dir);
     all.insert(key(started), opened);
     all.retain(|_, opened| !opened.is_empty());
@@ -43,7 +42,7 @@ fn read_all(dir: &Path) -> BTreeMap<String, Vec<String>> {
     })
 }
 
-fn key(started: &[Arc<World>]) -> String {
-    let names: BTreeSet<_> = started.iter().map(|world| world.name.as_str()).collect();
+fn key(started: &[Slug]) -> String {
+    let names: BTreeSet<_> = started.iter().map(Slug::as_str).collect();
     Vec::from_iter(names).join(" ")
 }

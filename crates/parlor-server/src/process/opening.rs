@@ -1,53 +1,56 @@
-//! Opens and closes bundled worlds while a server runs, and remembers which are open.
+//! Opens and closes worlds while a server runs, and remembers which are open. These are the bundled worlds, and those
+//! that were made on the page.
 
-use crate::process::lifecycle::Lifecycle;
+use crate::process::opened_file;
+use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
-use crate::process::workers::WorldRoles;
-use crate::process::{opened_file, wiring};
-use crate::worlds;
+use crate::process::wiring::ServerParts;
+use crate::worlds::own::{self, OwnWorlds};
+use crate::worlds::{self, WorldLocation, watched};
 use async_trait::async_trait;
-use parlor_model::World;
-use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds};
+use parlor_model::{Slug, World};
+use parlor_ports::bundled_worlds::{BundledState, BundledWorldError, BundledWorlds, OpenableWorld};
 use std::sync::Arc;
 use tokio::sync::{Mutex, OnceCell};
+use tokio::task::spawn_blocking;
 
-/// The bundled worlds of a server that has all roles. Cheap to clone.
+/// Opens and closes the worlds of a server that has all roles. Cheap to clone.
 #[derive(Clone)]
 pub struct WorldOpener(Arc<OpenerState>);
 
 struct OpenerState {
-    /// The process, with the worlds that it was started with.
-    server: Server,
-    roles: WorldRoles,
+    parts: ServerParts,
+    keeper: Arc<RoleKeeper>,
+    own: Arc<OwnWorlds>,
     /// Loaded on first use, so that they don't delay startup.
     bundled: OnceCell<Vec<Arc<World>>>,
-    /// The opened worlds in their order, each with its tasks. Held while one is opened or closed.
-    open: Mutex<Vec<(String, Lifecycle)>>,
+    /// The opened worlds in their order, including those that could not be reopened. Held while one is opened or closed.
+    opened: Mutex<Vec<String>>,
 }
 
 impl WorldOpener {
-    pub fn new(server: &Server, roles: WorldRoles) -> Self {
+    pub(super) fn new(server: &Server, keeper: Arc<RoleKeeper>) -> Self {
         Self(Arc::new(OpenerState {
-            server: Server {
-                parts: server.parts.handles(),
-                lifecycle: server.lifecycle.clone(),
-            },
-            roles,
+            parts: server.parts.handles(),
+            keeper,
+            own: Arc::new(OwnWorlds::in_data_dir(&server.parts.settings.data_dir)),
             bundled: OnceCell::new(),
-            open: Mutex::default(),
+            opened: Mutex::default(),
         }))
+    }
+
+    pub(super) fn own_worlds(&self) -> Arc<OwnWorlds> {
+        self.0.own.clone()
     }
 
     /// Opens the worlds that were open when this server last ran. One that can't be opened doesn't stop the others.
     pub async fn reopen(&self) {
-        let parts = &self.0.server.parts;
-        let mut open = self.0.open.lock().await;
-        for name in opened_file::read(&parts.settings.data_dir, &parts.worlds) {
-            match self.0.start(&name).await {
-                Ok(tasks) => open.push((name, tasks)),
-                Err(error) => {
-                    tracing::warn!(world.name = name, %error, "a world that was open stays closed");
-                }
+        let parts = &self.0.parts;
+        let mut opened = self.0.opened.lock().await;
+        *opened = opened_file::read(&parts.settings.data_dir, &parts.started);
+        for name in opened.iter() {
+            if let Err(error) = self.0.start(name).await {
+                tracing::warn!(world.name = name, %error, "a world that was open stays closed");
             }
         }
     }
@@ -55,22 +58,32 @@ impl WorldOpener {
 
 #[async_trait]
 impl BundledWorlds for WorldOpener {
-    async fn list(&self) -> Vec<(Arc<World>, BundledState)> {
+    async fn list(&self) -> Vec<OpenableWorld> {
         let read = async || {
             let names = worlds::bundled_names().into_iter();
             let all = move || names.flat_map(worlds::load_bundled).collect();
-            tokio::task::spawn_blocking(all).await.unwrap_or_default()
+            spawn_blocking(all).await.unwrap_or_default()
         };
         let bundled = self.0.bundled.get_or_init(read).await;
 
-        let running = self.0.server.parts.runner.worlds();
-        let state = |world: &World| match running.get(&world.name) {
-            Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
-            Some(_) => BundledState::Open,
-            None => BundledState::Closed,
-        };
-        let with_state = |world: &Arc<World>| (world.clone(), state(world));
-        bundled.iter().map(with_state).collect()
+        let state = self.0.clone();
+        let own = spawn_blocking(move || state.own_worlds())
+            .await
+            .unwrap_or_default();
+
+        let running = self.0.parts.registry.worlds();
+        let bundled = bundled.iter().map(|world| (world.clone(), false));
+        let all = bundled.chain(own.into_iter().map(|world| (world, true)));
+        all.map(|(world, is_own)| OpenableWorld {
+            state: match running.get(&world.name) {
+                Some(_) if self.0.is_fixed(world.name.as_str()) => BundledState::Fixed,
+                Some(_) => BundledState::Open,
+                None => BundledState::Closed,
+            },
+            world,
+            is_own,
+        })
+        .collect()
     }
 
     async fn open(&self, name: &str) -> Result<(), BundledWorldError> {
@@ -83,21 +96,32 @@ impl BundledWorlds for WorldOpener {
 }
 
 impl OpenerState {
+    /// The worlds that were made on the page, except for closed ones whose files have mistakes.
+    fn own_worlds(&self) -> Vec<Arc<World>> {
+        let running = self.parts.registry.worlds();
+        let names = self.own.names().into_iter();
+        names
+            .filter_map(|name| running.get(&name).or_else(|| self.own.load(&name).ok()))
+            .collect()
+    }
+
     async fn open(self: Arc<Self>, name: String) -> Result<(), BundledWorldError> {
-        let mut open = self.open.lock().await;
-        if self.is_fixed(&name) || open.iter().any(|(other, _)| *other == name) {
+        let mut opened = self.opened.lock().await;
+        if self.is_fixed(&name) {
             return Ok(());
         }
 
-        let tasks = self.start(&name).await?;
-        let names = open.iter().map(|(name, _)| name).chain([&name]);
-        if let Err(error) = self.remember(names) {
-            self.stop(&name, &tasks).await;
+        let slug = self.start(&name).await?;
+        if opened.contains(&name) {
+            return Ok(());
+        }
+        if let Err(error) = self.remember(opened.iter().chain([&name])) {
+            self.keeper.close(&slug).await;
             return Err(error);
         }
 
         tracing::info!(world.name = name, "a world was opened");
-        open.push((name, tasks));
+        opened.push(name);
         Ok(())
     }
 
@@ -105,72 +129,70 @@ impl OpenerState {
         if self.is_fixed(&name) {
             return Err(BundledWorldError::Fixed);
         }
-        check_is_bundled(&name)?;
+        let mut opened = self.opened.lock().await;
+        if !opened.contains(&name) {
+            return self.locate(&name).map(drop);
+        }
 
-        let mut open = self.open.lock().await;
-        let Some(place) = open.iter().position(|(other, _)| *other == name) else {
-            return Ok(());
-        };
+        self.parts.models.switches.forget(&name).map_err(refused)?;
+        self.remember(opened.iter().filter(|other| **other != name))?;
+        opened.retain(|other| *other != name);
 
-        let names = open.iter().map(|(name, _)| name);
-        self.server
-            .parts
-            .models
-            .switches
-            .forget(&name)
-            .map_err(refused)?;
-        self.remember(names.filter(|other| **other != name))?;
-
-        let (_, tasks) = open.remove(place);
-        self.stop(&name, &tasks).await;
+        if let Ok(slug) = Slug::new(&name) {
+            self.keeper.close(&slug).await;
+        }
         tracing::info!(world.name = name, "a world was closed");
         Ok(())
     }
 
     fn is_fixed(&self, name: &str) -> bool {
-        let mut fixed = self.server.parts.worlds.iter();
-        fixed.any(|world| world.name.as_str() == name)
+        self.parts
+            .started
+            .iter()
+            .any(|fixed| fixed.as_str() == name)
     }
 
-    /// Adds a world to the process, and starts its roles.
-    async fn start(&self, name: &str) -> Result<Lifecycle, BundledWorldError> {
-        check_is_bundled(name)?;
-        let parts = wiring::add_world(&self.server.parts, name).await;
-        let server = Server {
-            parts: parts.map_err(refused)?,
-            lifecycle: self.server.lifecycle.part(),
+    fn locate(&self, name: &str) -> Result<(Slug, WorldLocation), BundledWorldError> {
+        let slug = Slug::new(name).map_err(|_| BundledWorldError::Unknown)?;
+        // A later release may bring a world with the name of one that was made here, which then keeps it.
+        let location = if self.own.has(&slug) {
+            WorldLocation::File(self.own.file_of(&slug))
+        } else if worlds::bundled_names().contains(&name) {
+            WorldLocation::Bundled(name.to_owned())
+        } else {
+            return Err(BundledWorldError::Unknown);
         };
+        Ok((slug, location))
+    }
 
-        if server.has_talks() && !self.server.has_talks() {
-            server.start_webhooks();
+    /// Adds a world to the process and starts its roles, unless it runs already.
+    async fn start(&self, name: &str) -> Result<Slug, BundledWorldError> {
+        let (slug, location) = self.locate(name)?;
+        if self.parts.registry.worlds().get(&slug).is_some() {
+            return Ok(slug);
         }
-        if let Err(error) = server.start_worlds(&self.roles) {
-            self.stop(name, &server.lifecycle).await;
+
+        let reading = spawn_blocking(move || watched::read(location)).await;
+        let reading = reading.map_err(|error| refused(error.into()))?;
+        let reading = reading.map_err(|failed| refused(failed.error))?;
+        own::check_name(&reading.world, &slug).map_err(BundledWorldError::Refused)?;
+
+        self.parts.registry.open(reading).await.map_err(refused)?;
+        if let Err(error) = self.keeper.serve(&slug).await {
+            self.keeper.close(&slug).await;
             return Err(refused(error));
         }
-        Ok(server.lifecycle)
-    }
-
-    async fn stop(&self, name: &str, tasks: &Lifecycle) {
-        tasks.end_part().await;
-        if let Some(follower) = &self.server.parts.follower {
-            follower.remove(name).await;
-        }
+        Ok(slug)
     }
 
     fn remember<'a>(
         &self,
         names: impl Iterator<Item = &'a String>,
     ) -> Result<(), BundledWorldError> {
-        let parts = &self.server.parts;
         let names = names.cloned().collect();
-        opened_file::write(&parts.settings.data_dir, &parts.worlds, names).map_err(refused)
+        opened_file::write(&self.parts.settings.data_dir, &self.parts.started, names)
+            .map_err(refused)
     }
-}
-
-fn check_is_bundled(name: &str) -> Result<(), BundledWorldError> {
-    let is_bundled = worlds::bundled_names().contains(&name);
-    is_bundled.then_some(()).ok_or(BundledWorldError::Unknown)
 }
 
 fn refused(error: anyhow::Error) -> BundledWorldError {

@@ -67,7 +67,7 @@ pub fn in_words(parts: &ServerParts, world: &World, starts: Starts) -> Option<St
         &runtime.engine,
         &parts.models,
         pace,
-        parts.model_follower.is_ok(),
+        parts.model_obstacle.is_none(),
     )?;
     let name = &world.name;
 

@@ -2,6 +2,7 @@
 
 use chrono::{DateTime, Utc};
 use parlor_model::{Slug, World};
+use parlor_os::process::host_name;
 use parlor_ports::presence::RoleReport;
 use std::sync::Arc;
 
@@ -14,11 +15,6 @@ pub struct RoleScope<'a> {
     pub worlds: &'a [Arc<World>],
     /// Names or slugs of the characters or places that it acts for. Empty means all, or nobody.
     pub names: &'a [String],
-}
-
-pub fn host_name() -> String {
-    let system = rustix::system::uname();
-    system.nodename().to_string_lossy().into_owned()
 }
 
 /// The parts of a role's report that are known before it has a process.

@@ -1,30 +1,25 @@
 //! Lets a world's companions talk at the times of its schedule.
 
+pub use crate::process::admission::producer;
+
 use crate::ids::random_id;
+use crate::process::admission::companion_rules;
 use crate::process::model_slot::ModelSlot;
 use crate::process::server::Server;
 use crate::process::wiring;
 use crate::topics;
 use parlor_dialect::registry;
-use parlor_engine::companions::CompanionRules;
 use parlor_model::World;
 use parlor_model::world::TriggerStart;
 use parlor_workers::companions::schedule::ScheduleRole;
-use parlor_workers::companions::{CurrentAuthors, GenerationOptions, Producer};
+use parlor_workers::companions::{CurrentAuthors, GenerationOptions};
 use std::sync::Arc;
 
 impl Server {
     /// Starts the service if the world's people have companions, and otherwise does nothing.
     pub(crate) fn start_schedule(&self, world: &Arc<World>) -> anyhow::Result<()> {
         let is_timed = world.trigger.start == TriggerStart::Cron;
-        let Some(rules) = CompanionRules::of(world)? else {
-            if is_timed {
-                anyhow::bail!(
-                    "world '{}' starts by [schedule], which lets companions talk: add \
-                 [mechanics.group], or set [trigger] start to \"http\" or \"always\"",
-                    world.name
-                );
-            }
+        let Some(rules) = companion_rules(world)? else {
             return Ok(());
         };
 
@@ -51,13 +46,4 @@ impl Server {
 fn current_authors(world: Arc<World>, models: Arc<ModelSlot>) -> CurrentAuthors {
     // This can't fail: the world's dialects were built from the same models, and would have failed first.
     Arc::new(move || registry::authors(&world, models.models().as_deref()).unwrap_or_default())
-}
-
-/// The producer that decides a world's conversations and puts them into words.
-///
-/// # Errors
-/// Fails if the world has no companions, or a character has no template dialect.
-pub fn producer(world: &Arc<World>) -> anyhow::Result<Producer> {
-    let books = registry::phrasing(world)?;
-    Ok(Producer::new(Arc::clone(world), &books)?)
 }

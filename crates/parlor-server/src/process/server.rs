@@ -4,7 +4,6 @@ use crate::ids::random_id;
 use crate::process::gauges;
 use crate::process::lifecycle::Lifecycle;
 use crate::process::models;
-use crate::process::open_files;
 use crate::process::presence::{self, RoleScope};
 use crate::process::wiring::ServerParts;
 use parlor_model::World;
@@ -27,6 +26,19 @@ impl Server {
         self.lifecycle.shutdown.clone()
     }
 
+    /// A handle on this process whose tasks belong to `lifecycle`.
+    pub(super) fn with_lifecycle(&self, lifecycle: Lifecycle) -> Self {
+        Self {
+            parts: self.parts.handles(),
+            lifecycle,
+        }
+    }
+
+    /// True if other processes have the other roles.
+    pub(super) fn runs_apart(&self) -> bool {
+        matches!(self.parts.model_obstacle, Some(ConnectObstacle::RolesApart))
+    }
+
     /// True if this process listens where other machines may reach it.
     pub(super) fn is_public(&self) -> bool {
         !self.parts.settings.listen.ip().is_loopback()
@@ -42,13 +54,15 @@ impl Server {
         place: Option<Uuid>,
         deliveries: Option<String>,
     ) {
-        open_files::raise_limit();
+        // A person who is being answered by a model needs two files: their connection and the model call.
+        if let Err(error) = parlor_os::process::raise_open_files_limit() {
+            tracing::warn!(%error, "the limit of open files stays as it is: for more people, raise 'ulimit -n'");
+        }
         gauges::expose_info(role);
 
-        let worlds = &self.parts.worlds;
+        let worlds = &self.parts.worlds();
         let report = RoleReport {
             pid: Some(std::process::id()),
-            world_files: self.parts.world_files.clone(),
             deliveries,
             is_public: self.is_public(),
             ..presence::report(role, &RoleScope { worlds, names }, self.parts.clock.now())
@@ -71,15 +85,14 @@ impl Server {
         let embedding =
             parlor_workers::embedding::run(self.parts.runner.clone(), random_id(), self.shutdown());
         self.lifecycle.helper(embedding);
-        if let Some(follower) = self.parts.follower.clone() {
-            self.lifecycle.helper(follower.run(self.shutdown()));
-        }
+        self.lifecycle
+            .helper(self.parts.registry.clone().run(self.shutdown()));
     }
 
     /// Names the models that this process calls for a world, so that a gateway with other settings can show them. A
     /// process with all roles reports none: it is its own gateway, and its model can change between two reports.
     fn models_to_report(&self) -> impl Fn(&World) -> Option<String> + use<> {
-        let runs_apart = matches!(self.parts.model_follower, Err(ConnectObstacle::RolesApart));
+        let runs_apart = self.runs_apart();
         let configured = runs_apart.then(|| self.parts.models.current());
         move |world| {
             let configured = configured.as_ref()?;

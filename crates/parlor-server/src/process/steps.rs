@@ -1,9 +1,11 @@
 //! The core of every process, including those that tests and benchmarks run with their own adapters.
 
-use parlor_model::Clock;
+use chrono::DateTime;
+use parlor_model::{Clock, ManualClock};
 use parlor_ports::bus::Bus;
 use parlor_ports::director::Director;
-use parlor_ports::store::Store;
+use parlor_ports::store::{Store, StoreAdmin};
+use parlor_store_sqlite::{SqliteOptions, SqliteStore};
 use parlor_workers::{Relay, RelayHandle, StepRunner, WorldDirector, WorldRuntime};
 use std::sync::Arc;
 
@@ -36,4 +38,15 @@ impl StepParts {
             director,
         }
     }
+}
+
+/// Creates a store, and a clock that is set to the fixed moment at which every play begins.
+pub async fn simulated_store(
+    options: SqliteOptions,
+) -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
+    let start = DateTime::from_timestamp(946_684_800, 0).unwrap_or_default();
+    let clock = Arc::new(ManualClock::new(start));
+    let store = SqliteStore::open(options, clock.clone()).await?;
+    store.migrate().await?;
+    Ok((Arc::new(store), clock))
 }

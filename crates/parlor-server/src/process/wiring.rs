@@ -1,58 +1,49 @@
 //! Puts a server together: worlds, store, bus, step runner, relay, director.
 
+pub use crate::process::runtime::{pace_of, runtime, seed_of};
+
 use crate::config::{Config, Settings};
-use crate::ids::random_id;
-use crate::process::capabilities::fits;
-use crate::process::catalogue::{Casts, CatalogueFollower, Recast, declare};
+use crate::process::admission::WorldAdmission;
 use crate::process::model_slot::ModelSlot;
+use crate::process::registry::{FollowedChanges, RegistryOptions, WorldRegistry};
 use crate::process::steps::StepParts;
-use crate::process::strangers;
-use crate::process::{models, ownership, recording, resolve};
+use crate::process::{recording, resolve};
+use crate::worlds::watched;
 use crate::{data_dir, telemetry, worlds};
 use anyhow::{Context, bail};
 use parlor_bus::faulty::FaultyBus;
-use parlor_dialect::llm::{Models, UsageMeter};
-use parlor_dialect::registry::{self, BuiltDialects};
-use parlor_engine::Engine;
-use parlor_gateway::auth::SignUp;
+use parlor_dialect::llm::UsageMeter;
+use parlor_dialect::registry::BuiltDialects;
 use parlor_gateway::auth::issuer_addresses::describe_change;
-use parlor_model::private;
-use parlor_model::world::Access;
-use parlor_model::world::Pace;
 use parlor_model::{Clock, Place, Slug, SystemClock, World};
+use parlor_os::private;
 use parlor_ports::bus::Bus;
 use parlor_ports::cache::Cache;
-use parlor_ports::decision::DecisionModel;
 use parlor_ports::director::Director;
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::model_connector::ConnectObstacle;
 use parlor_ports::store::Store;
+use parlor_ports::worlds::WorldList;
 use parlor_workers::replay::Recorder;
 use parlor_workers::retention::RetentionPolicy;
 use parlor_workers::talk::hub::ConnectionCounter;
-use parlor_workers::{Relay, RelayHandle, StepRunner, WorldRuntime};
+use parlor_workers::{Relay, RelayHandle, StepRunner};
 use prometheus_client::registry::Registry;
-use std::collections::{BTreeMap, HashMap};
 use std::fs::File;
 use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::net::TcpListener;
-use tokio::sync::Mutex;
-
-/// The default pause between lines: slow enough to follow.
-pub(crate) const PACE_DEFAULT: Duration = Duration::from_secs(1);
 
 /// The parts of a server process.
 pub struct ServerParts {
     /// Counts the connections to chats and rooms together.
     pub connections: ConnectionCounter,
     pub settings: Settings,
-    pub worlds: Vec<Arc<World>>,
-    /// The absolute paths of the worlds that were read from files.
-    pub world_files: BTreeMap<Slug, String>,
-    pub seeds: Vec<u64>,
+    /// Holds the running worlds.
+    pub registry: Arc<WorldRegistry>,
+    /// The names of the worlds that the process was started with.
+    pub started: Vec<Slug>,
     pub clock: Arc<dyn Clock>,
     pub store: Arc<dyn Store>,
     pub bus: Arc<dyn Bus>,
@@ -63,13 +54,11 @@ pub struct ServerParts {
     pub relay_handle: RelayHandle,
     pub director: Arc<dyn Director>,
     pub models: Arc<ModelSlot>,
-    /// The follower that rebuilds the worlds when a model is connected, or the reason why none can be connected.
-    pub model_follower: Result<Arc<CatalogueFollower>, ConnectObstacle>,
+    /// The reason why no model can be connected while the process runs, if there is one.
+    pub model_obstacle: Option<ConnectObstacle>,
     /// Records the usage of language models.
     pub meter: Arc<UsageMeter>,
     pub recorder: Option<Recorder>,
-    /// Adds the catalogue's characters to the casts; absent in a recorded run.
-    pub follower: Option<Arc<CatalogueFollower>>,
     pub metrics: Arc<Registry>,
     pub retention: RetentionPolicy,
     /// Held while the process lives.
@@ -77,14 +66,27 @@ pub struct ServerParts {
 }
 
 impl ServerParts {
+    /// The running worlds as they are now, beginning with those that the process was started with.
+    pub fn worlds(&self) -> WorldList {
+        self.registry.worlds().all()
+    }
+
+    /// The seed of the first world.
+    pub fn first_seed(&self) -> u64 {
+        let runtime = self
+            .started
+            .first()
+            .and_then(|name| self.runner.runtime(name));
+        runtime.map_or(0, |runtime| runtime.engine.seed())
+    }
+
     /// Clones the shared parts, leaving out those that exist only once per process.
     pub(crate) fn handles(&self) -> Self {
         Self {
             connections: self.connections.clone(),
             settings: self.settings.clone(),
-            worlds: self.worlds.clone(),
-            world_files: self.world_files.clone(),
-            seeds: self.seeds.clone(),
+            registry: self.registry.clone(),
+            started: self.started.clone(),
             clock: self.clock.clone(),
             store: self.store.clone(),
             bus: self.bus.clone(),
@@ -94,10 +96,9 @@ impl ServerParts {
             relay_handle: self.relay_handle.clone(),
             director: self.director.clone(),
             models: self.models.clone(),
-            model_follower: self.model_follower.clone(),
+            model_obstacle: self.model_obstacle.clone(),
             meter: self.meter.clone(),
             recorder: None,
-            follower: self.follower.clone(),
             metrics: self.metrics.clone(),
             retention: self.retention.clone(),
             _lock: None,
@@ -135,123 +136,85 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     }
 
     let cache = resolve::cache(&settings)?;
-    let mut files = settings.bus_prefix.on(worlds::load_all(purpose.worlds)?);
+    let readings = watched::read_all(purpose.worlds)?;
+    let files: Vec<_> = readings
+        .iter()
+        .map(|reading| reading.world.clone())
+        .collect();
     check_own_dialects(&purpose.own_dialects, &files)?;
+    if purpose.record.is_some() {
+        check_recordable(&files)?;
+    }
+
     let metrics = telemetry::metrics();
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let lock = lock(&settings)?;
-
     let faults = purpose
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
     let store = open_store(&settings, &clock, faults.as_ref()).await?;
     migrate(&*store, purpose.no_migrate).await?;
     let retention = config.retention_policy(&*store).await?;
-
-    prepare_all(&mut files, purpose.worlds, &settings, &*store).await?;
-    record_retention(&retention, &*store, &files, &*clock).await;
     warn_of_changed_issuer(&settings, &*store).await?;
-
-    if purpose.record.is_some() {
-        check_recordable(&files)?;
-    }
-
-    let mut casts = Casts::of(files.clone());
-    let mut worlds = files.clone();
-    // A recording holds its world's files, but neither the catalogue nor what people say to characters.
-    let grows = purpose.record.is_none() || files.iter().all(|world| world.has_chat());
-    if grows {
-        replace_worlds(&mut worlds, casts.read(&*store, clock.now()).await?);
-    }
 
     let bus = connect_bus(&settings, &store, &clock, faults).await?;
     if purpose.has_faults {
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
-    check_backends(purpose.apart, &settings, &worlds, &*bus, &*store, &*cache)?;
+    check_backends(purpose.apart, &settings, &files, &*bus, &*store, &*cache)?;
 
-    ownership::claim(&*bus, &*store, &worlds).await?;
-    for (world, own) in worlds.iter_mut().zip(&files) {
-        declare(&*bus, world, own).await?;
-    }
-
-    models::check_prices(&worlds, config)?;
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
-
-    let seeds = resume_or_seed(&mut worlds, &settings, purpose.record)?;
-    let recast = recast(
-        &settings,
-        &worlds,
-        &seeds,
-        models.clone(),
-        purpose.own_dialects,
-    );
-    let runtimes = worlds.iter().cloned().map(&recast);
-    let mut runtimes = runtimes.collect::<anyhow::Result<Vec<_>>>()?;
-
-    let mut recorder = None;
-    if let Some(path) = purpose.record {
-        let seed = seeds.first().copied().unwrap_or_default();
-        let opened = begin_recording(path, purpose.worlds, &settings, seed, &mut runtimes)?;
-        check_same_store(&opened, path, &*store).await?;
-        recorder = Some(opened);
-    }
-
-    let StepParts {
-        runner,
-        relay,
-        relay_handle,
-        director,
-    } = StepParts::new(
-        runtimes,
+    let steps = StepParts::new(
+        Vec::new(),
         store.clone(),
         bus.clone(),
         clock.clone(),
         purpose.sweeps,
     );
-    runner.let_decide(decision_models(&worlds, models.models())?);
 
-    let follower = grows.then(|| {
-        Arc::new(CatalogueFollower {
-            store: store.clone(),
-            bus: bus.clone(),
-            clock: clock.clone(),
-            runner: runner.clone(),
-            recast,
-            closes: purpose.sweeps,
-            casts: Mutex::new(casts),
-        })
+    let registry = WorldRegistry::new(RegistryOptions {
+        admission: WorldAdmission::new(&settings, &*store, &*bus).await?,
+        bus: bus.clone(),
+        runner: steps.runner.clone(),
+        models: models.clone(),
+        own_dialects: purpose.own_dialects,
+        retention: retention.clone(),
+        closes: purpose.sweeps,
+        follows: match purpose.record {
+            None => FollowedChanges::All,
+            // A recording holds its world's files, but neither the catalogue nor what people say to characters.
+            Some(_) if files.iter().all(|world| world.has_chat()) => FollowedChanges::Casts,
+            Some(_) => FollowedChanges::None,
+        },
     });
-    if let Some(follower) = &follower {
-        runner.ask_for_newcomers(follower.clone());
+    registry.start_with(readings).await?;
+
+    let mut recorder = None;
+    let mut model_obstacle = purpose.apart.then_some(ConnectObstacle::RolesApart);
+    if let Some(path) = purpose.record {
+        recorder = Some(begin_recording(path, purpose.worlds, &registry, &settings).await?);
+        model_obstacle = Some(ConnectObstacle::Recording);
     }
-    let model_follower = match &follower {
-        _ if purpose.apart => Err(ConnectObstacle::RolesApart),
-        Some(follower) if recorder.is_none() => Ok(follower.clone()),
-        _ => Err(ConnectObstacle::Recording),
-    };
 
     Ok(ServerParts {
         connections: ConnectionCounter::default(),
         settings,
-        worlds,
-        world_files: worlds::paths(&files, purpose.worlds),
-        seeds,
+        started: registry.worlds().names(),
+        registry,
         clock,
         store,
         bus,
         cache,
-        runner,
-        relay: Some(relay),
-        relay_handle,
-        director,
+        runner: steps.runner,
+        relay: Some(steps.relay),
+        relay_handle: steps.relay_handle,
+        director: steps.director,
         models,
-        model_follower,
+        model_obstacle,
         meter,
         recorder,
-        follower,
         metrics,
         retention,
         _lock: lock,
@@ -283,33 +246,7 @@ async fn connect_bus(
     Ok(bus)
 }
 
-/// Calls [`prepare`] for the worlds that a process starts with. `names` are the names or paths that they were loaded
-/// by.
-async fn prepare_all(
-    worlds: &mut [Arc<World>],
-    names: &[String],
-    settings: &Settings,
-    store: &dyn Store,
-) -> anyhow::Result<()> {
-    let is_old_store = store.predates_guests().await?;
-    for (world, name) in worlds.iter_mut().zip(names) {
-        // An upgrade brings new bundled worlds, and must not admit guests on its own.
-        let may_invite = !(is_old_store && worlds::is_bundled(name));
-        prepare(world, settings, store, may_invite)?;
-    }
-    Ok(())
-}
-
-/// Replaces each world by the one in `changed` that has its name, if there is one.
-fn replace_worlds(worlds: &mut [Arc<World>], changed: Vec<Arc<World>>) {
-    for new in changed {
-        if let Some(world) = worlds.iter_mut().find(|world| world.name == new.name) {
-            *world = new;
-        }
-    }
-}
-
-/// Checks that the bus supports the worlds and, if the roles run `apart`, that processes can share the backends.
+/// Checks that processes can share the backends, if the roles run `apart`.
 fn check_backends(
     apart: bool,
     settings: &Settings,
@@ -331,10 +268,6 @@ fn check_backends(
             bus.capabilities().name,
             store.name()
         );
-    }
-
-    for world in worlds {
-        fits(world, bus.capabilities())?;
     }
 
     let for_people = worlds.iter().find(|world| world.has_chat());
@@ -363,38 +296,40 @@ fn check_recordable(worlds: &[Arc<World>]) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Returns each world's seed. If `record` already holds a run, the worlds continue with that run's seed and rules.
-fn resume_or_seed(
-    worlds: &mut [Arc<World>],
-    settings: &Settings,
-    record: Option<&Path>,
-) -> anyhow::Result<Vec<u64>> {
-    let Some(header) = record.map_or(Ok(None), recording::header_in)? else {
-        return Ok(worlds.iter().map(|w| seed_of(settings, w)).collect());
-    };
-    for world in &mut *worlds {
-        *world = recording::as_recorded(world.clone(), header.recording);
-    }
-    Ok(vec![header.seed; worlds.len()])
-}
-
-/// Opens the recording of the only world in `names`, and makes that world's runtime note its prompts.
-fn begin_recording(
+/// Opens the recording of the only world in `names`, and makes that world's runtime note its prompts. If the file
+/// already holds a run, the world continues with that run's seed and rules.
+async fn begin_recording(
     path: &Path,
     names: &[String],
+    registry: &WorldRegistry,
     settings: &Settings,
-    seed: u64,
-    runtimes: &mut Vec<WorldRuntime>,
 ) -> anyhow::Result<Recorder> {
     let [name] = names else {
         bail!("--record takes one world: start a server of its own for each");
     };
-    let world = worlds::load_with_files(name)?;
-    let header = recording::header("up", &world, seed, pace_of(settings, &world.world));
+    let mut world = registry
+        .worlds()
+        .all()
+        .first()
+        .cloned()
+        .context("there is no world")?;
+    if let Some(header) = recording::header_in(path)? {
+        world = recording::as_recorded(world, header.recording);
+        registry.keep_seed(&world.name, header.seed);
+    }
 
-    let runtime = runtimes.pop().context("there is no world")?;
+    let runtime = registry.runtime_of(world)?;
+    let files = worlds::load_with_files(name)?;
+    let header = recording::header(
+        "up",
+        &files,
+        runtime.engine.seed(),
+        pace_of(settings, &files.world),
+    );
     let (recorder, runtime) = recording::begin(path, &header, runtime)?;
-    runtimes.push(runtime);
+
+    check_same_store(&recorder, path, &**registry.runner().store()).await?;
+    registry.runner().recast(runtime);
     Ok(recorder)
 }
 
@@ -423,150 +358,6 @@ async fn warn_of_changed_issuer(settings: &Settings, store: &dyn Store) -> anyho
     Ok(())
 }
 
-/// Records the retention that this process asks for, before its worlds write anything. A failure doesn't stop the
-/// process, because the retention role retries before it deletes anything.
-async fn record_retention(
-    policy: &RetentionPolicy,
-    store: &dyn Store,
-    worlds: &[Arc<World>],
-    clock: &dyn Clock,
-) {
-    if let Err(error) = policy.record_start(store, worlds, clock.now()).await {
-        tracing::warn!(%error, "the retention that this process asks for is not recorded yet");
-    }
-}
-
-/// Adds a bundled world to a running process, with the same rules as at startup. Returns the parts for that world's
-/// roles.
-pub(crate) async fn add_world(parts: &ServerParts, name: &str) -> anyhow::Result<ServerParts> {
-    let follower = parts.follower.as_ref().context("this run is recorded")?;
-    let mut files = parts
-        .settings
-        .bus_prefix
-        .on(vec![worlds::load_bundled(name)?]);
-
-    let may_invite = !parts.store.predates_guests().await?;
-    for file in &mut files {
-        prepare(file, &parts.settings, &*parts.store, may_invite)?;
-        fits(file, parts.bus.capabilities())?;
-    }
-    models::check_prices(&files, &parts.models.current().config)?;
-    strangers::warn(&files, &parts.models.current().config);
-
-    ownership::claim(&*parts.bus, &*parts.store, &files).await?;
-    record_retention(&parts.retention, &*parts.store, &files, &*parts.clock).await;
-
-    let mut worlds = Vec::new();
-    for file in files {
-        parts.models.switches.note_opened(&file.name);
-        worlds.push(follower.add(file).await?);
-    }
-
-    // Held so that no other model is connected between reading the models and handing them over.
-    let _casts = follower.casts.lock().await;
-    let deciders = decision_models(&parts.runner.worlds().all(), parts.models.models())?;
-    parts.runner.let_decide(deciders);
-    Ok(ServerParts {
-        worlds,
-        ..parts.handles()
-    })
-}
-
-/// Checks that the store supports a world, and applies the settings that override its file. Without `may_invite`, the
-/// world admits guests only if a setting says so.
-fn prepare(
-    world: &mut Arc<World>,
-    settings: &Settings,
-    store: &dyn Store,
-    may_invite: bool,
-) -> anyhow::Result<()> {
-    if !store.keeps_lines() {
-        check_needs_no_lines(world)?;
-    }
-
-    let world = Arc::make_mut(world);
-    let guests = settings
-        .guests
-        .unwrap_or(world.visiting.guests && may_invite);
-    world.visiting.guests = settings.sign_up == SignUp::Open && guests;
-    if settings.require_sign_in {
-        world.access = Access::Session;
-    }
-    let limits = [world.memory.tokens_max, settings.memory_tokens_max];
-    world.memory.tokens_max = limits.into_iter().flatten().min();
-    world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);
-    Ok(())
-}
-
-/// Returns the function that builds a world's runtime, at startup and whenever its cast or the model changes.
-fn recast(
-    settings: &Settings,
-    worlds: &[Arc<World>],
-    seeds: &[u64],
-    models: Arc<ModelSlot>,
-    own_dialects: BuiltDialects,
-) -> Recast {
-    let names = worlds.iter().map(|world| world.name.clone());
-    let seeds: HashMap<Slug, u64> = names.zip(seeds.iter().copied()).collect();
-    let seeds = parking_lot::Mutex::new(seeds);
-    let settings = settings.clone();
-    Box::new(move |world| {
-        let new = || seed_of(&settings, &world);
-        let seed = *seeds.lock().entry(world.name.clone()).or_insert_with(new);
-        let pace = pace_of(&settings, &world);
-        let mut runtime = runtime(world, seed, pace, models.models())?;
-        runtime.dialects.extend(own_dialects.clone());
-        Ok(runtime)
-    })
-}
-
-/// A world, ready to run.
-pub fn runtime(
-    world: Arc<World>,
-    seed: u64,
-    pace: Duration,
-    models: Option<Arc<Models>>,
-) -> anyhow::Result<WorldRuntime> {
-    let context = || format!("world '{}'", world.name);
-    let dialects = registry::build(&world, models.as_deref()).with_context(context)?;
-    let engine = Engine::new(world.clone(), seed, pace).with_context(context)?;
-    Ok(WorldRuntime { engine, dialects })
-}
-
-/// The language models that decide where characters of these worlds go.
-pub(crate) fn decision_models(
-    worlds: &[Arc<World>],
-    models: Option<Arc<Models>>,
-) -> anyhow::Result<HashMap<Slug, Arc<dyn DecisionModel>>> {
-    let mut decision_models = HashMap::new();
-    for world in worlds {
-        let travel = world.mechanics.get("travel");
-        let Some(name) = travel.and_then(|travel| travel["mind"].as_str()) else {
-            continue;
-        };
-        let mind = registry::mind(world, name, models.as_deref())
-            .with_context(|| format!("world '{}'", world.name))?;
-        decision_models.extend(mind.map(|mind| (world.name.clone(), mind)));
-    }
-    Ok(decision_models)
-}
-
-/// The seed to use: the setting, or else the world's, or else a random one.
-pub fn seed_of(settings: &Settings, world: &World) -> u64 {
-    settings
-        .seed
-        .or(world.seed)
-        .unwrap_or_else(|| random_id().as_u64_pair().0 >> 12)
-}
-
-/// The pause between lines: the setting, or else the world's, or else one second.
-pub fn pace_of(settings: &Settings, world: &World) -> Duration {
-    settings
-        .pace
-        .or(world.pace)
-        .map_or(PACE_DEFAULT, Pace::duration)
-}
-
 /// Rejects a custom dialect that no world declares.
 fn check_own_dialects(own: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Result<()> {
     for name in own.keys() {
@@ -579,24 +370,6 @@ fn check_own_dialects(own: &BuiltDialects, worlds: &[Arc<World>]) -> anyhow::Res
     Ok(())
 }
 
-/// For a store that keeps no lines: refuses a world that depends on them.
-fn check_needs_no_lines(world: &World) -> anyhow::Result<()> {
-    let needs = if !world.places.is_empty() {
-        "places that people travel between"
-    } else if world.mechanics.contains_key("group") {
-        "companions"
-    } else if world.has_chat() {
-        "people who talk with its characters"
-    } else {
-        return Ok(());
-    };
-    bail!(
-        "'{}' has {needs}, which needs a store that keeps what is said: set --store sqlite or \
-         postgres://..",
-        world.name
-    )
-}
-
 /// Applies pending migrations or, with `refuse`, only checks that there are none.
 pub async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<()> {
     if !refuse {
@@ -605,9 +378,10 @@ pub async fn migrate(store: &dyn Store, refuse: bool) -> anyhow::Result<()> {
     let pending = store.pending_migrations().await?;
     if !pending.is_empty() {
         bail!(
-            "the store lacks {} migration(s): {}. Start once without --no-migrate",
+            "the store lacks {} migration(s): {}; {}. Start once without --no-migrate",
             pending.len(),
-            pending.join(", ")
+            pending.join(", "),
+            parlor_ports::data_format::too_old()
         );
     }
     Ok(())
@@ -652,8 +426,12 @@ pub fn lock(settings: &Settings) -> anyhow::Result<Option<File>> {
 
     data_dir::make(dir)?;
     let path = dir.join(data_dir::LOCK_FILE);
-    let file =
-        private::create(&path).with_context(|| format!("'{}' can't be made", path.display()))?;
+    // Windows refuses to truncate a file that another process has locked.
+    let file = private::open(
+        &path,
+        File::options().write(true).create(true).truncate(false),
+    );
+    let file = file.with_context(|| format!("'{}' can't be made", path.display()))?;
     match file.try_lock() {
         Ok(()) => Ok(Some(file)),
         Err(std::fs::TryLockError::WouldBlock) => Err(DataDirInUse(dir.clone()).into()),

@@ -1,15 +1,17 @@
 //! Starts the workers of a world: its characters, places, bots and jobs.
 
 use crate::ids::random_id;
+use crate::process::registry::CHECK_EVERY;
 use crate::process::server::Server;
 use anyhow::{Context, bail};
+use futures::FutureExt;
 use parlor_gateway::RoleTrigger;
 use parlor_model::world::TriggerStart;
-use parlor_model::{Slug, World};
+use parlor_model::{Character, Place, Slug, World};
 use parlor_ports::bus::Bus;
+use parlor_ports::director::DirectorError;
 use parlor_workers::bots::directory::DirectoryRole;
 use parlor_workers::bots::{BotsOptions, BotsRole};
-use parlor_workers::chat::ChatParts;
 use parlor_workers::jobs::JobsRole;
 use parlor_workers::travel::PlaceWatch;
 use parlor_workers::worker::cast::{CastFilter, CastRole};
@@ -17,44 +19,11 @@ use parlor_workers::worker::character::{Concurrency, RoleFactory};
 use parlor_workers::worker::place::place_role;
 use parlor_workers::{BotApiRole, BotService, RelayHandle, StepRunner};
 use std::sync::Arc;
-
-/// How a process that has all roles runs a world.
-#[derive(Clone)]
-pub struct WorldRoles {
-    pub chat: ChatParts,
-    /// How many bots to start, overriding the world's number.
-    pub bots: Option<u32>,
-    pub starts: Starts,
-}
+use std::time::Duration;
 
 impl Server {
-    /// Starts all roles of these parts' worlds.
-    pub(crate) fn start_worlds(&self, roles: &WorldRoles) -> anyhow::Result<()> {
-        self.start_local_answers(&roles.chat);
-        for world in &self.parts.worlds {
-            if world.has_chat() {
-                self.start_responder(world, &roles.chat);
-                self.start_dispatcher(world, &roles.chat);
-                continue;
-            }
-
-            self.start_cast(world, CastFilter::All);
-            self.start_places(world, &[])?;
-            if world.has_bots() {
-                self.start_directory(world);
-                let count = roles.bots.unwrap_or_else(|| self.usual_bots(world));
-                self.start_bots(world, &[], Some(count), None)?;
-            }
-            if roles.starts != Starts::None {
-                self.start_jobs(world, roles.starts);
-                self.start_schedule(world)?;
-            }
-        }
-        Ok(())
-    }
-
     /// How many bots a world starts with.
-    fn usual_bots(&self, world: &World) -> u32 {
+    pub(super) fn usual_bots(&self, world: &World) -> u32 {
         let runtime = self.parts.runner.runtime(&world.name);
         let bots = runtime.as_ref().and_then(|runtime| runtime.engine.bots());
         bots.map_or(0, |bots| bots.count)
@@ -95,21 +64,10 @@ impl Server {
             .vital("characters", role.run(self.shutdown()));
     }
 
-    /// Acts for the characters that are named.
-    pub(crate) fn start_characters(
-        &self,
-        world: &Arc<World>,
-        names: &[String],
-    ) -> anyhow::Result<()> {
+    /// Acts for these characters.
+    pub(crate) fn start_characters(&self, world: &Arc<World>, characters: &[&Arc<Character>]) {
         let mut inboxes = Vec::new();
-        for name in names {
-            let Some(character) = world.find(name) else {
-                let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
-                bail!(
-                    "there is no character '{name}' in '{}'; its cast: {cast}",
-                    world.name
-                );
-            };
+        for character in characters {
             let slug = std::slice::from_ref(&character.slug);
             self.parts.runner.local_cast.add(&world.name, slug);
             let inbox = world.inbox_of(character);
@@ -120,12 +78,12 @@ impl Server {
 
         let role = self.role_factory().role(world.clone(), inboxes);
         self.lifecycle.vital("character", role.run(self.shutdown()));
-        Ok(())
     }
 
     /// A character that runs alone serves its world's trigger aliases, and speaks first itself.
     pub(crate) fn trigger_of(&self, names: &[String]) -> Option<RoleTrigger> {
-        let world = self.parts.worlds.first()?;
+        let worlds = self.parts.worlds();
+        let world = worlds.first()?;
         Some(RoleTrigger {
             world: world.clone(),
             from: world.find(names.first()?)?.slug.clone(),
@@ -134,34 +92,48 @@ impl Server {
         })
     }
 
-    /// Starts the roles of the named places of a world, or of all places if none is named.
-    pub(crate) fn start_places(&self, world: &Arc<World>, names: &[String]) -> anyhow::Result<()> {
-        let find = |name: &String| {
-            world.find_place(name).with_context(|| {
-                let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
-                format!(
-                    "there is no place '{name}' in '{}'; its places: {places}",
-                    world.name
-                )
-            })
-        };
-        let chosen: Vec<_> = match names {
-            [] => world.places.iter().collect(),
-            _ => names.iter().map(find).collect::<anyhow::Result<_>>()?,
+    /// Starts the role of a place.
+    pub(crate) fn start_place(&self, world: &Arc<World>, place: &Place) {
+        let role = place_role(world, place, self.role_factory());
+        self.lifecycle.vital("place", role.run(self.shutdown()));
+    }
+
+    /// Starts tracking which of a world's places are down.
+    pub(crate) fn start_place_watch(&self, world: &World) {
+        let (runner, _, relay) = self.step_handles();
+        let watch = PlaceWatch::new(world.name.clone(), runner, relay);
+        self.lifecycle.helper(watch.run(self.shutdown()));
+    }
+
+    /// Replaces the current run of a world whose characters travel, if there is one. A run knows only the characters and
+    /// places that there were when it began.
+    pub(crate) fn begin_run_anew(&self, world: &World) {
+        let name = world.name.clone();
+        let store = self.parts.store.clone();
+        let director = self.parts.director.clone();
+        // The other processes must have read the new file before they meet its characters and places.
+        let delay = if self.runs_apart() {
+            2 * CHECK_EVERY
+        } else {
+            Duration::ZERO
         };
 
-        for place in chosen {
-            let role = place_role(world, place, self.role_factory());
-            self.lifecycle.vital("place", role.run(self.shutdown()));
-        }
-
-        // A process that serves all places already knows that they are up.
-        if !names.is_empty() {
-            let (runner, _, relay) = self.step_handles();
-            let watch = PlaceWatch::new(world.name.clone(), runner, relay);
-            self.lifecycle.helper(watch.run(self.shutdown()));
-        }
-        Ok(())
+        let begin = async move {
+            tokio::time::sleep(delay).await;
+            let mut begun = store
+                .run(&name)
+                .await
+                .map(|run| run.is_some())
+                .map_err(DirectorError::from);
+            if matches!(begun, Ok(true)) {
+                begun = director.begin_run(&name, random_id()).await.map(|_| true);
+            }
+            if let Err(error) = begun {
+                tracing::warn!(world.name = %name, %error, "the cast or the places have changed: begin a new run");
+            }
+        };
+        let begin = self.shutdown().run_until_cancelled_owned(begin);
+        self.lifecycle.helper(begin.map(drop));
     }
 
     /// Starts `count` bots; by default as many as are named, or one.
@@ -254,6 +226,43 @@ impl Server {
             director: self.parts.director.clone(),
         };
         self.lifecycle.helper(role.run(self.shutdown()));
+    }
+}
+
+/// The characters of a world that have these names or slugs.
+pub(super) fn named_characters<'w>(
+    world: &'w World,
+    names: &[String],
+) -> anyhow::Result<Vec<&'w Arc<Character>>> {
+    let find = |name: &String| {
+        world.find(name).with_context(|| {
+            let cast = first_few(world.cast.iter().map(|c| c.name.as_str()));
+            format!(
+                "there is no character '{name}' in '{}'; its cast: {cast}",
+                world.name
+            )
+        })
+    };
+    names.iter().map(find).collect()
+}
+
+/// The named places of a world, or all of its places if none is named.
+pub(super) fn named_places<'w>(
+    world: &'w World,
+    names: &[String],
+) -> anyhow::Result<Vec<&'w Arc<Place>>> {
+    let find = |name: &String| {
+        world.find_place(name).with_context(|| {
+            let places = first_few(world.places.iter().map(|place| place.slug.as_str()));
+            format!(
+                "there is no place '{name}' in '{}'; its places: {places}",
+                world.name
+            )
+        })
+    };
+    match names {
+        [] => Ok(world.places.iter().collect()),
+        _ => names.iter().map(find).collect(),
     }
 }
 

@@ -2,10 +2,9 @@
 
 use anyhow::Context;
 use parking_lot::Mutex;
-use parlor_model::private;
-use std::fs::{self, File, OpenOptions};
+use parlor_os::private;
+use std::fs::{self, File};
 use std::io::{self, Write};
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 /// A log file that is renamed to `NAME.1` at half the size limit. It is opened for each line, so that several
@@ -50,11 +49,7 @@ impl Write for &LogFile {
 }
 
 fn open(path: &Path) -> io::Result<File> {
-    OpenOptions::new()
-        .create(true)
-        .append(true)
-        .mode(private::FILE)
-        .open(path)
+    private::options().create(true).append(true).open(path)
 }
 
 #[cfg(test)]

@@ -60,6 +60,7 @@ pub(super) async fn rabbitmq(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result
 }
 
 pub(super) async fn kafka(url: &str, clock: Arc<dyn Clock>) -> anyhow::Result<Arc<dyn Bus>> {
+    parlor_os::UnixFeature::Kafka.require()?;
     with_feature!("kafka", "Kafka", {
         let bus = parlor_bus::kafka::KafkaBus::connect(url, clock).await;
         Ok(Arc::new(bus.map_err(|error| with_advice(error, url))?))

@@ -1,0 +1,183 @@
+//! Decides whether this process can run a world, and applies the settings that override the world's file. The same
+//! rules hold at startup, when a world is opened, and when its file changes.
+
+use crate::config::Settings;
+use crate::process::runtime;
+use anyhow::bail;
+use parlor_dialect::registry;
+use parlor_engine::companions::CompanionRules;
+use parlor_gateway::auth::SignUp;
+use parlor_model::World;
+use parlor_model::world::{Access, InboxKind, TriggerStart};
+use parlor_ports::bus::{Bus, BusCapabilities};
+use parlor_ports::store::Store;
+use parlor_workers::companions::Producer;
+use std::collections::HashSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// What a process knows about itself that decides how it runs a world.
+pub(crate) struct WorldAdmission {
+    pub(super) settings: Settings,
+    bus: BusCapabilities,
+    keeps_lines: bool,
+    /// The store was made before there were guests.
+    is_old_store: bool,
+}
+
+/// Why a running world can't be replaced by a new version of its file.
+#[derive(Debug, thiserror::Error)]
+#[error("{what} can't change while the world runs")]
+pub(crate) struct FixedWhileRunning {
+    /// The JSON pointer of the part of the file.
+    pub(crate) pointer: &'static str,
+    what: &'static str,
+}
+
+impl WorldAdmission {
+    pub(super) async fn new(
+        settings: &Settings,
+        store: &dyn Store,
+        bus: &dyn Bus,
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            settings: settings.clone(),
+            bus: bus.capabilities(),
+            keeps_lines: store.keeps_lines(),
+            is_old_store: store.predates_guests().await?,
+        })
+    }
+
+    /// Checks that the store and the bus support a world, and returns it with the settings applied.
+    pub(crate) fn admit(&self, world: Arc<World>, is_bundled: bool) -> anyhow::Result<World> {
+        if !self.keeps_lines {
+            check_needs_no_lines(&world)?;
+        }
+        check_fits_bus(&world, self.bus)?;
+
+        let settings = &self.settings;
+        let mut world = Arc::unwrap_or_clone(settings.bus_prefix.on_one(world));
+
+        // An upgrade brings new bundled worlds, and must not admit guests on its own.
+        let may_invite = !(self.is_old_store && is_bundled);
+        let guests = settings
+            .guests
+            .unwrap_or(world.visiting.guests && may_invite);
+        world.visiting.guests = settings.sign_up == SignUp::Open && guests;
+        if settings.require_sign_in {
+            world.access = Access::Session;
+        }
+
+        let limits = [world.memory.tokens_max, settings.memory_tokens_max];
+        world.memory.tokens_max = limits.into_iter().flatten().min();
+        world.trigger.when_watched = settings.when_watched.unwrap_or(world.trigger.when_watched);
+        Ok(world)
+    }
+}
+
+/// Checks that a running world can be replaced by `next`. Messages are on their way under the old names, and the roles
+/// that run apart were chosen for the old kind of world.
+pub(crate) fn check_replaces(next: &World, running: &World) -> Result<(), FixedWhileRunning> {
+    let (pointer, what) = if next.name != running.name {
+        ("/world/name", "the world's name")
+    } else if next.routing != running.routing {
+        ("/routing", "[routing]")
+    } else if next.has_bots() != running.has_bots() {
+        ("/mechanics/bots", "whether there are bots")
+    } else {
+        return Ok(());
+    };
+    Err(FixedWhileRunning { pointer, what })
+}
+
+/// Checks that every role of a world can be started, without touching anything that runs.
+pub(crate) fn check_startable(world: &Arc<World>) -> anyhow::Result<()> {
+    runtime::runtime(world.clone(), 0, Duration::ZERO, None)?;
+    if companion_rules(world)?.is_some() {
+        producer(world)?;
+    }
+    Ok(())
+}
+
+/// The rules of a world's companions, if it has any.
+///
+/// # Errors
+/// Fails if the world has a schedule, but no companions whom it could start.
+pub(super) fn companion_rules(world: &Arc<World>) -> anyhow::Result<Option<CompanionRules>> {
+    let rules = CompanionRules::of(world)?;
+    if rules.is_none() && world.trigger.start == TriggerStart::Cron {
+        bail!(
+            "world '{}' starts by [schedule], which lets companions talk: add \
+             [mechanics.group], or set [trigger] start to \"http\" or \"always\"",
+            world.name
+        );
+    }
+    Ok(rules)
+}
+
+/// The producer that decides a world's conversations and puts them into words.
+///
+/// # Errors
+/// Fails if the world has no companions, or a character has no template dialect.
+pub fn producer(world: &Arc<World>) -> anyhow::Result<Producer> {
+    let books = registry::phrasing(world)?;
+    Ok(Producer::new(Arc::clone(world), &books)?)
+}
+
+/// Checks that `world` takes no inbox of the `others`, which would make them consume each other's messages.
+pub(super) fn check_own_inboxes<'a>(
+    world: &World,
+    others: impl Iterator<Item = &'a Arc<World>>,
+) -> anyhow::Result<()> {
+    let inboxes = |world: &World| {
+        world
+            .topology()
+            .inboxes
+            .into_iter()
+            .map(|binding| binding.inbox)
+    };
+    let own: HashSet<String> = inboxes(world).collect();
+    for other in others.filter(|other| other.name != world.name) {
+        if let Some(inbox) = inboxes(other).find(|inbox| own.contains(inbox)) {
+            bail!(
+                "'{}' and '{}' both use the queue '{inbox}': put {{world}} into the queue under [routing] of one \
+                 of them, or close the other world",
+                world.name,
+                other.name
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Refuses a world whose routing the bus doesn't support.
+fn check_fits_bus(world: &World, bus: BusCapabilities) -> anyhow::Result<()> {
+    let name = &world.name;
+    let on = bus.name;
+    if world.routing.inbox == InboxKind::Conversation && !bus.passing {
+        bail!(
+            "'{name}' gives every conversation an inbox of its own, and on {on} inboxes can't come and go \
+             so quickly: set --bus amqp://.. (RabbitMQ) or embedded, or inbox = \"character\" or \"shared\" \
+             in its [routing]"
+        );
+    }
+    Ok(())
+}
+
+/// For a store that keeps no lines: refuses a world that depends on them.
+fn check_needs_no_lines(world: &World) -> anyhow::Result<()> {
+    let needs = if !world.places.is_empty() {
+        "places that people travel between"
+    } else if world.mechanics.contains_key("group") {
+        "companions"
+    } else if world.has_chat() {
+        "people who talk with its characters"
+    } else {
+        return Ok(());
+    };
+    bail!(
+        "'{}' has {needs}, which needs a store that keeps what is said: set --store sqlite or \
+         postgres://..",
+        world.name
+    )
+}

@@ -1,0 +1,124 @@
+//! Stores the cards, lorebooks and pictures that are added to a world on the page.
+
+use super::edited_file::{EditedFile, unwritable, write_whole};
+use crate::worlds::bundle::is_plain;
+use crate::worlds::confinement::attachments_dir;
+use crate::worlds::starters::attachment_path;
+use crate::worlds::{directory_of, located};
+use parlor_import::card::{read_card, read_lorebook};
+use parlor_model::Slug;
+use parlor_model::world::Face;
+use parlor_os::private;
+use parlor_ports::world_editor::{
+    AttachedFile, EditorError, EditorResult, WORLD_UPLOAD_BYTES_MAX, WorldAttachment,
+};
+use std::path::Path;
+use std::{fs, io};
+
+/// Checks a file and stores it beside the world's.
+pub(super) fn store(
+    file: &EditedFile,
+    kind: &WorldAttachment,
+    bytes: Vec<u8>,
+) -> EditorResult<AttachedFile> {
+    let unusable = |error: parlor_model::card::CardError| EditorError::Unusable(error.to_string());
+    let (stem, name) = match kind {
+        WorldAttachment::Card => {
+            let card = read_card(&bytes).map_err(unusable)?;
+            (card.slug(), Some(card.name()))
+        }
+        WorldAttachment::Lorebook => {
+            read_lorebook(&bytes).map_err(unusable)?;
+            (Slug::new("lorebook").expect("it is a slug"), None)
+        }
+        WorldAttachment::Picture(slug) => return store_picture(file, slug, bytes),
+    };
+
+    let path = attachment_path(&file.name, &stem, &bytes);
+    write(file, &path, &bytes)?;
+    Ok(AttachedFile { path, name })
+}
+
+/// Stores a picture in the directory that the saved file names, or else among the attachments. The picture that the
+/// character had is kept with the earlier versions.
+fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult<AttachedFile> {
+    let face =
+        Face::new(bytes).map_err(|why| EditorError::Unusable(format!("the picture {why}")))?;
+    let extension = match face.media_type {
+        "image/svg+xml" => "svg",
+        "image/png" => "png",
+        "image/jpeg" => "jpg",
+        "image/webp" => "webp",
+        _ => {
+            return Err(EditorError::Unusable(
+                "the picture is not an SVG, PNG, JPEG or WebP".to_owned(),
+            ));
+        }
+    };
+
+    let saved = located::readable_part(&file.text()?);
+    let faces = saved["world"]["faces"]
+        .as_str()
+        .map(parlor_model::world::check::with_slashes);
+    let faces = faces.map_or_else(
+        || format!("{}/faces", attachments_dir(&file.name)),
+        |faces| faces.trim_end_matches('/').to_owned(),
+    );
+    if !is_plain(&faces) {
+        let why = "pictures are only added to a directory below the world file: name one with 'faces' under [world]";
+        return Err(EditorError::Refused(why.to_owned()));
+    }
+
+    let dir = directory_of(&file.path).join(&faces);
+    let names = Face::EXTENSIONS.map(|extension| format!("{slug}.{extension}"));
+    let old: Vec<_> = names
+        .iter()
+        .filter(|name| dir.join(name).is_file())
+        .collect();
+    for name in &old {
+        let kept = private::create_dir(&file.history)
+            .and_then(|()| fs::copy(dir.join(name), file.history.join(name)));
+        kept.map_err(|error| unwritable(&file.history, &error))?;
+    }
+
+    let new = format!("{slug}.{extension}");
+    write(file, &format!("{faces}/{new}"), &face.bytes)?;
+    for name in old.into_iter().filter(|name| **name != new) {
+        fs::remove_file(dir.join(name)).map_err(|error| unwritable(&dir, &error))?;
+    }
+    Ok(AttachedFile {
+        path: faces,
+        name: None,
+    })
+}
+
+fn write(file: &EditedFile, path: &str, bytes: &[u8]) -> EditorResult<()> {
+    let dir = directory_of(&file.path);
+    let attachments = dir.join(attachments_dir(&file.name));
+    if size_of(&attachments) + bytes.len() as u64 > WORLD_UPLOAD_BYTES_MAX as u64 {
+        return Err(EditorError::Refused(format!(
+            "the files that are added to a world may take {} MiB together: delete those that it no longer uses from '{}'",
+            WORLD_UPLOAD_BYTES_MAX >> 20,
+            attachments.display()
+        )));
+    }
+
+    let path = dir.join(path);
+    let written: io::Result<()> =
+        private::create_dir(&directory_of(&path)).and_then(|()| write_whole(&path, bytes));
+    written.map_err(|error| unwritable(&path, &error))
+}
+
+/// The total size of the files below a directory. Links are not followed.
+fn size_of(dir: &Path) -> u64 {
+    let entries = fs::read_dir(dir).into_iter().flatten().flatten();
+    let sizes = entries.filter_map(|entry| {
+        let metadata = entry.metadata().ok()?;
+        Some(if metadata.is_dir() {
+            size_of(&entry.path())
+        } else {
+            metadata.len()
+        })
+    });
+    sizes.sum()
+}

@@ -1,0 +1,270 @@
+//! Runs the drafts that the page has begun. A finished draft becomes a world like any other that is made there.
+
+use super::edited_file::version_of;
+use super::{EditorState, LiveEditor, blocking, refused, run_to_completion};
+use crate::ids::random_seed;
+use crate::worlds::drafting::{self, DraftFile};
+use crate::worlds::starters::StartedWorld;
+use async_trait::async_trait;
+use parking_lot::Mutex;
+use parlor_drafting::{DraftBrief, DraftFiller, DraftedWorld};
+use parlor_model::Slug;
+use parlor_model::spelling::shorten;
+use parlor_ports::world_drafter::{DraftStatus, DraftWish};
+use parlor_ports::world_editor::{EditorError, EditorResult, WorldDrafter};
+use std::collections::HashMap;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+const RUNNING_MAX: usize = 4;
+const DRAFTS_MAX: usize = 200;
+
+#[derive(Default)]
+pub(super) struct RunningDrafts(Mutex<HashMap<Slug, DraftTask>>);
+
+#[derive(Clone, Default)]
+struct DraftTask {
+    stop: CancellationToken,
+    ended: CancellationToken,
+}
+
+impl RunningDrafts {
+    fn has(&self, name: &Slug) -> bool {
+        self.0
+            .lock()
+            .get(name)
+            .is_some_and(|task| !task.ended.is_cancelled())
+    }
+
+    fn add(&self, name: &Slug) -> EditorResult<DraftTask> {
+        let mut tasks = self.0.lock();
+        tasks.retain(|_, task| !task.ended.is_cancelled());
+        if tasks.len() >= RUNNING_MAX {
+            let why = format!("{RUNNING_MAX} drafts are running: wait for one of them, or stop it");
+            return Err(EditorError::Refused(why));
+        }
+        Ok(tasks.entry(name.clone()).or_default().clone())
+    }
+
+    /// Returns when the draft of this name doesn't run any more.
+    pub(super) async fn stop(&self, name: &Slug) {
+        let task = self.0.lock().get(name).cloned();
+        if let Some(task) = task {
+            task.stop.cancel();
+            task.ended.cancelled().await;
+        }
+    }
+}
+
+#[async_trait]
+impl WorldDrafter for LiveEditor {
+    async fn estimate(&self, wish: DraftWish) -> EditorResult<DraftStatus> {
+        let draft = self.0.new_draft(wish).await?;
+        self.0.status_of(draft, false).await
+    }
+
+    async fn begin(&self, wish: DraftWish) -> EditorResult<DraftStatus> {
+        let state = self.0.clone();
+        run_to_completion(async move {
+            let _writing = state.writing.lock().await;
+            if state.own.draft_names().len() >= DRAFTS_MAX {
+                let why = format!("this server has {DRAFTS_MAX} drafts: discard one first");
+                return Err(EditorError::Refused(why));
+            }
+            let draft = state.new_draft(wish).await?;
+            state.start_draft(draft, None).await
+        })
+        .await
+    }
+
+    async fn list(&self) -> Vec<DraftStatus> {
+        let mut drafts = Vec::new();
+        for name in self.0.own.draft_names() {
+            drafts.extend(self.status(name.as_str()).await);
+        }
+        drafts
+    }
+
+    async fn status(&self, name: &str) -> EditorResult<DraftStatus> {
+        // A task saves its draft before it ends, so this order never shows a finished draft as stopped.
+        let is_running = Slug::new(name).is_ok_and(|name| self.0.drafting.has(&name));
+        let draft = self.0.saved_draft(name).await?;
+        self.0.status_of(draft, is_running).await
+    }
+
+    async fn run(
+        &self,
+        name: &str,
+        redo: Vec<String>,
+        replaces_edits: bool,
+    ) -> EditorResult<DraftStatus> {
+        let (state, name) = (self.0.clone(), name.to_owned());
+        run_to_completion(async move {
+            let _writing = state.writing.lock().await;
+            let mut draft = state.idle_draft(&name).await?;
+            draft.redo(&redo).map_err(EditorError::Unusable)?;
+            if draft.is_done() {
+                return state.status_of(draft, false).await;
+            }
+
+            let mut version = None;
+            if state.own.has(&draft.brief.name) {
+                let text = state.read(&name).await?.text;
+                if !replaces_edits && !draft.has_produced(&text) {
+                    return Err(EditorError::EditedSinceDraft);
+                }
+                version = Some(version_of(&text));
+            }
+            state.start_draft(draft, version).await
+        })
+        .await
+    }
+
+    async fn stop(&self, name: &str) -> EditorResult<DraftStatus> {
+        let draft = self.0.saved_draft(name).await?;
+        self.0.drafting.stop(&draft.brief.name).await;
+        self.status(name).await
+    }
+
+    async fn lock(&self, name: &str, part: &str, is_locked: bool) -> EditorResult<DraftStatus> {
+        let _writing = self.0.writing.lock().await;
+        let mut draft = self.0.idle_draft(name).await?;
+        draft.lock(part, is_locked).map_err(EditorError::Unusable)?;
+        self.0
+            .own
+            .draft_of(&draft.brief.name)
+            .save(&draft)
+            .map_err(refused)?;
+        self.0.status_of(draft, false).await
+    }
+
+    async fn discard(&self, name: &str) -> EditorResult<()> {
+        let (name, _) = self.0.draft_file(name)?;
+        self.0.drafting.stop(&name).await;
+        let _writing = self.0.writing.lock().await;
+        self.0
+            .own
+            .remove_draft(&name)
+            .map_err(|error| refused(error.into()))
+    }
+}
+
+impl EditorState {
+    async fn new_draft(self: &Arc<Self>, wish: DraftWish) -> EditorResult<DraftedWorld> {
+        self.check_can_create()?;
+        let state = self.clone();
+        blocking(move || {
+            let mut brief = DraftBrief::new(&wish, random_seed()).map_err(EditorError::Unusable)?;
+            brief.name = state.free_name(None, brief.name.as_str())?;
+            state.filler(&brief.name)?;
+            Ok(DraftedWorld::new(brief))
+        })
+        .await
+    }
+
+    fn draft_file(&self, name: &str) -> EditorResult<(Slug, DraftFile)> {
+        let found = Slug::new(name)
+            .ok()
+            .map(|name| (self.own.draft_of(&name), name));
+        let (file, name) = found.filter(|(file, _)| file.exists()).ok_or_else(|| {
+            EditorError::Unknown(format!("this server has no draft '{}'", shorten(name)))
+        })?;
+        Ok((name, file))
+    }
+
+    async fn saved_draft(&self, name: &str) -> EditorResult<DraftedWorld> {
+        let (_, file) = self.draft_file(name)?;
+        blocking(move || file.read().map_err(refused)).await
+    }
+
+    /// A draft that may be changed, because no task holds it. The caller holds the lock for writing.
+    async fn idle_draft(&self, name: &str) -> EditorResult<DraftedWorld> {
+        if self.drafting.has(&self.draft_file(name)?.0) {
+            let why = "the draft is running: wait for it, or stop it";
+            return Err(EditorError::Refused(why.to_owned()));
+        }
+        self.saved_draft(name).await
+    }
+
+    fn filler(&self, name: &Slug) -> EditorResult<DraftFiller> {
+        let current = self.parts.models.current();
+        let running = self.parts.registry.worlds().get(name);
+        let filler = drafting::filler(
+            current.models.as_deref(),
+            &current.config.settings,
+            name,
+            running,
+        );
+        filler.map_err(refused)?.ok_or(EditorError::NoModel)
+    }
+
+    async fn status_of(
+        self: &Arc<Self>,
+        draft: DraftedWorld,
+        is_running: bool,
+    ) -> EditorResult<DraftStatus> {
+        let state = self.clone();
+        blocking(move || {
+            let expected = match draft.due_parts().is_empty() {
+                true => None,
+                false => state
+                    .filler(&draft.brief.name)
+                    .ok()
+                    .map(|filler| filler.estimate(&draft)),
+            };
+            Ok(draft.status(is_running, expected))
+        })
+        .await
+    }
+
+    /// Saves a draft and runs it in the background. `version` is that of the world's file, if there is one to replace. The
+    /// caller holds the lock for writing.
+    async fn start_draft(
+        self: &Arc<Self>,
+        mut draft: DraftedWorld,
+        version: Option<String>,
+    ) -> EditorResult<DraftStatus> {
+        let name = draft.brief.name.clone();
+        let filler = self.filler(&name)?;
+        let task = self.drafting.add(&name)?;
+        let ended = task.ended.drop_guard();
+        let file = self.own.draft_of(&name);
+        file.save(&draft).map_err(refused)?;
+        let status = self.status_of(draft.clone(), true).await;
+
+        let state = self.clone();
+        tokio::spawn(async move {
+            let _ended = ended;
+            let drafted = async {
+                let text = file.run(&mut draft, &filler, &task.stop, |_, _| {}).await?;
+                let written = state.write_drafted(&name, text, version).await;
+                file.save_outcome(&mut draft, written.map_err(|error| error.to_string()))?;
+                file.mark_written(&mut draft)
+            };
+            match drafted.await {
+                Ok(()) => tracing::info!(world.name = %name, "a world was drafted"),
+                Err(error) => tracing::info!(world.name = %name, %error, "a draft has stopped"),
+            }
+        });
+        status
+    }
+
+    async fn write_drafted(
+        self: &Arc<Self>,
+        name: &Slug,
+        text: String,
+        version: Option<String>,
+    ) -> EditorResult<()> {
+        if let Some(version) = version {
+            let saved = self.clone().save(name.to_string(), text, version).await;
+            return saved.map(drop).map_err(|error| match error {
+                EditorError::ChangedMeanwhile => EditorError::EditedSinceDraft,
+                other => other,
+            });
+        }
+        let _writing = self.writing.lock().await;
+        self.install(name.clone(), StartedWorld::of_text(text))
+            .await
+            .map(drop)
+    }
+}

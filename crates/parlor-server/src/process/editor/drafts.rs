@@ -1,0 +1,193 @@
+//! Checks a text that has not been saved: as `parlor check` does, for what it may name, and for whether this server could
+//! run it in place of the saved one.
+
+use super::edited_file::{EditedFile, check_size, with_plain_line_ends};
+use super::{EditorState, blocking};
+use crate::process::{admission, models};
+use crate::worlds::confinement::Confinement;
+use crate::worlds::located::{self, PointedProblem};
+use crate::worlds::review::PlotReview;
+use crate::worlds::{directory_of, references};
+use parlor_model::world::check::FileProblem;
+use parlor_model::{NameAndSlug, Origin, World};
+use parlor_ports::world_editor::{CheckedDraft, EditorError, EditorResult, FormChange};
+use serde_json::Value;
+use std::sync::Arc;
+
+/// The maximum number of changes in one request.
+const CHANGES_MAX: usize = 200;
+
+pub(super) struct CheckedText {
+    pub(super) checked: CheckedDraft,
+    /// The world as this server would run it; `None` if there are findings.
+    world: Option<Arc<World>>,
+}
+
+impl CheckedText {
+    pub(super) fn valid_world(&self) -> EditorResult<Arc<World>> {
+        self.world
+            .clone()
+            .ok_or_else(|| EditorError::Invalid(self.checked.findings.clone()))
+    }
+}
+
+impl EditorState {
+    pub(super) async fn check_draft(
+        self: &Arc<Self>,
+        file: Arc<EditedFile>,
+        text: String,
+        changes: Vec<FormChange>,
+    ) -> EditorResult<CheckedText> {
+        check_size(&text)?;
+        if changes.len() > CHANGES_MAX {
+            return Err(EditorError::Unusable(format!(
+                "one request can hold at most {CHANGES_MAX} changes"
+            )));
+        }
+
+        let _checking = self.checking.acquire().await;
+        let running = self.parts.registry.worlds().get(&file.name);
+        let (state, edited, before) = (self.clone(), file.clone(), running.clone());
+        let (text, document, mut loaded, review) = blocking(move || {
+            let saved = || before.clone().or_else(|| state.own.load(&edited.name).ok());
+            let text =
+                references::apply_with_consequences(with_plain_line_ends(&text), changes, &saved);
+            let text = text.map_err(EditorError::Unusable)?;
+            check_size(&text)?;
+
+            let document = located::document_of(&text);
+            let loaded = load_confined(&edited, &text, document.as_ref()).and_then(|world| {
+                let admitted = state.admit(&edited, world, before.as_deref());
+                admitted.map_err(|problem| locate(&edited, &text, problem))
+            });
+            let review = loaded.as_ref().ok().map(|world| review_of(world, &text));
+            Ok((text, document, loaded, review.unwrap_or_default()))
+        })
+        .await?;
+
+        if let Ok(world) = &loaded
+            && let Err(error) = self.parts.registry.check_own_inboxes(world).await
+        {
+            loaded = Err(locate(&file, &text, problem_at("/routing", &error)));
+        }
+
+        let world = loaded.as_ref().ok().cloned();
+        let cast = world.iter().flat_map(|world| &world.cast);
+        let checked = CheckedDraft {
+            cast: cast
+                .map(|who| NameAndSlug::new(who.slug.clone(), who.name.clone()))
+                .collect(),
+            warnings: world
+                .iter()
+                .flat_map(|world| warnings(world, running.as_deref()))
+                .chain(review.warnings)
+                .chain(review.notes)
+                .collect(),
+            solution: review.solution,
+            findings: located::with_pointers(&text, loaded.err().unwrap_or_default()),
+            document,
+            text,
+        };
+        Ok(CheckedText { checked, world })
+    }
+
+    /// Applies this server's settings to a valid world, and checks that it could take the place of the `running` one.
+    fn admit(
+        &self,
+        file: &EditedFile,
+        world: World,
+        running: Option<&World>,
+    ) -> Result<Arc<World>, PointedProblem> {
+        if world.name != file.name {
+            return Err(PointedProblem {
+                pointer: "/world/name".to_owned(),
+                message: format!(
+                    "the world's talks are stored under the name '{}', so it can't change",
+                    file.name
+                ),
+                help: Some("change the title instead, or make a copy of the world".to_owned()),
+            });
+        }
+
+        let admitted = self
+            .parts
+            .registry
+            .admission()
+            .admit(Arc::new(world), false);
+        let world = Arc::new(admitted.map_err(|error| problem_at("/world", &error))?);
+        if let Some(Err(fixed)) = running.map(|running| admission::check_replaces(&world, running))
+        {
+            let help = if self.parts.started.contains(&file.name) {
+                "change it in the file on the server's machine, and restart the server"
+            } else {
+                "close the world, save this change, and open it again"
+            };
+            return Err(PointedProblem {
+                pointer: fixed.pointer.to_owned(),
+                message: fixed.to_string(),
+                help: Some(help.to_owned()),
+            });
+        }
+
+        let config = &self.parts.models.current().config;
+        admission::check_startable(&world).map_err(|error| problem_at("/world", &error))?;
+        models::check_prices(std::slice::from_ref(&world), config)
+            .map_err(|error| problem_at("/llm", &error))?;
+        Ok(world)
+    }
+}
+
+/// Checks a text as if it stood in the world's file. The earlier versions are only read if the saved one doesn't explain
+/// everything that the text names.
+fn load_confined(
+    file: &EditedFile,
+    text: &str,
+    document: Option<&Value>,
+) -> Result<World, Vec<FileProblem>> {
+    let dir = directory_of(&file.path);
+    let exists = |path: &str| dir.join(path).is_file();
+    let mut confinement = Confinement::new(&file.name, file.is_own, &exists);
+
+    let mut trusted =
+        std::iter::once_with(|| file.text().unwrap_or_default()).chain(file.earlier_texts());
+    while document.is_some_and(|document| !confinement.violations(document).is_empty())
+        && let Some(earlier) = trusted.next()
+    {
+        confinement.trust(&earlier);
+    }
+    confinement.load(&file.path, text, document)
+}
+
+/// A mystery that can't be solved yet may be saved, so that it can be written step by step.
+fn review_of(world: &World, text: &str) -> PlotReview {
+    let mut review = PlotReview::of(world, text, "");
+    review.treat_flaws_as_warnings();
+    review
+}
+
+fn problem_at(pointer: &str, error: &anyhow::Error) -> PointedProblem {
+    PointedProblem {
+        pointer: pointer.to_owned(),
+        message: format!("{error:#}"),
+        help: None,
+    }
+}
+
+fn locate(file: &EditedFile, text: &str, problem: PointedProblem) -> Vec<FileProblem> {
+    located::locate(text, &format!("{}.toml", file.name), vec![problem])
+}
+
+/// The warnings of `parlor check`, and one for each character that the `running` version would lose.
+fn warnings(world: &World, running: Option<&World>) -> Vec<String> {
+    let cast = running.iter().flat_map(|running| &running.cast);
+    let leaving =
+        cast.filter(|who| who.origin == Origin::World && world.character(&who.slug).is_none());
+    let leaving = leaving.map(|who| {
+        format!(
+            "{} leaves the cast when this is saved. Talks with them stay stored, and can go on when a character has \
+             slug = \"{}\" again",
+            who.name, who.slug
+        )
+    });
+    models::warnings(world).into_iter().chain(leaving).collect()
+}

@@ -1,0 +1,237 @@
+//! A world's file on disk, and its earlier versions.
+
+use crate::process::registry::RunningFile;
+use crate::worlds::{self, directory_of};
+use parlor_model::Slug;
+use parlor_model::hex::hex;
+use parlor_os::private;
+use parlor_ports::world_editor::{EarlierVersion, EditorError, EditorResult, WORLD_TEXT_BYTES_MAX};
+use sha2::{Digest, Sha256};
+use std::fs;
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+/// How many earlier versions of a file are kept.
+const EARLIER_MAX: usize = 20;
+/// The number of the version that runs, while the file holds another. Stored versions count from 1.
+const RUNNING: u32 = 0;
+
+pub(super) struct EditedFile {
+    pub(super) name: Slug,
+    pub(super) path: PathBuf,
+    /// True if the world was made on the page, and so has a directory of its own.
+    pub(super) is_own: bool,
+    pub(super) running: Option<RunningFile>,
+    /// The directory for its earlier versions, and for pictures that were replaced.
+    pub(super) history: PathBuf,
+}
+
+pub(super) fn version_of(text: &str) -> String {
+    hex(&Sha256::digest(text)[..12])
+}
+
+/// A text with the line ends that a browser's text field has.
+pub(super) fn with_plain_line_ends(text: &str) -> String {
+    text.replace("\r\n", "\n")
+}
+
+pub(super) fn check_size(text: &str) -> EditorResult<()> {
+    if text.len() <= WORLD_TEXT_BYTES_MAX {
+        return Ok(());
+    }
+    Err(EditorError::Unusable(format!(
+        "the world file is larger than {} MiB, which is the most that the page edits: use a text editor on the \
+         server's machine",
+        WORLD_TEXT_BYTES_MAX >> 20
+    )))
+}
+
+impl EditedFile {
+    pub(super) fn new(
+        name: Slug,
+        path: PathBuf,
+        is_own: bool,
+        running: Option<RunningFile>,
+        data_dir: &Path,
+    ) -> Self {
+        let history = if is_own {
+            directory_of(&path).join(".earlier")
+        } else {
+            // Files in different directories may hold worlds of the same name.
+            let place = hex(&Sha256::digest(path.as_os_str().as_encoded_bytes())[..4]);
+            data_dir
+                .join("earlier-worlds")
+                .join(format!("{name}-{place}"))
+        };
+        Self {
+            name,
+            path,
+            is_own,
+            running,
+            history,
+        }
+    }
+
+    /// The text on disk, with plain line ends.
+    pub(super) fn text(&self) -> EditorResult<String> {
+        Ok(with_plain_line_ends(&self.raw_text()?))
+    }
+
+    fn raw_text(&self) -> EditorResult<String> {
+        let text = worlds::read_text(&self.path)
+            .map_err(|error| EditorError::Refused(format!("{error:#}")))?;
+        check_size(&text)?;
+        Ok(text)
+    }
+
+    /// Returns the text on disk with its own line ends, if it still has this version.
+    pub(super) fn check_version(&self, version: &str) -> EditorResult<String> {
+        let text = self.raw_text()?;
+        if version_of(&with_plain_line_ends(&text)) != version {
+            return Err(EditorError::ChangedMeanwhile);
+        }
+        Ok(text)
+    }
+
+    /// The versions that can be brought back, given the `current` text.
+    pub(super) fn earlier_versions(&self, current: &str) -> Vec<EarlierVersion> {
+        let running = self.running_text().filter(|running| running != current);
+        let running = running.map(|_| EarlierVersion {
+            number: RUNNING,
+            replaced_at: None,
+        });
+        let stored = self.stored_numbers().into_iter().map(|number| {
+            let modified = self
+                .stored_path(number)
+                .metadata()
+                .and_then(|file| file.modified());
+            EarlierVersion {
+                number,
+                replaced_at: modified.ok().map(Into::into),
+            }
+        });
+        running.into_iter().chain(stored).collect()
+    }
+
+    pub(super) fn earlier_text(&self, number: u32) -> EditorResult<String> {
+        let text = match number {
+            RUNNING => self.running_text(),
+            _ => fs::read_to_string(self.stored_path(number)).ok(),
+        };
+        text.ok_or_else(|| {
+            EditorError::Unknown(format!(
+                "'{}' has no version {number}: the latest {EARLIER_MAX} are kept",
+                self.name
+            ))
+        })
+    }
+
+    /// The texts of the running version and of all stored ones, each read when it is asked for.
+    pub(super) fn earlier_texts(&self) -> impl Iterator<Item = String> {
+        let numbers = std::iter::once(RUNNING).chain(self.stored_numbers());
+        numbers.filter_map(|number| self.earlier_text(number).ok())
+    }
+
+    fn running_text(&self) -> Option<String> {
+        Some(with_plain_line_ends(&self.running.as_ref()?.text))
+    }
+
+    /// Replaces the file if it still has this version, and keeps the old text. A crash leaves the old file or the new one.
+    pub(super) fn replace(&self, text: &str, version: &str) -> EditorResult<()> {
+        let old = self.check_version(version)?;
+        let plain_old = with_plain_line_ends(&old);
+        if plain_old == text {
+            return Ok(());
+        }
+
+        // If the file was broken by hand, the version that still runs exists nowhere else.
+        let running = self
+            .running_text()
+            .filter(|running| *running != plain_old && running != text);
+        for earlier in running.iter().chain([&plain_old]) {
+            self.keep(earlier)
+                .map_err(|error| unwritable(&self.history, &error))?;
+        }
+
+        let text = if old.contains("\r\n") {
+            text.replace('\n', "\r\n")
+        } else {
+            text.to_owned()
+        };
+        write_whole(&self.path, text.as_bytes()).map_err(|error| self.unwritable(&error))
+    }
+
+    pub(super) fn unwritable(&self, error: &io::Error) -> EditorError {
+        unwritable(&self.path, error)
+    }
+
+    fn keep(&self, text: &str) -> io::Result<()> {
+        private::create_dir(&self.history)?;
+        let numbers = self.stored_numbers();
+        if numbers
+            .first()
+            .is_some_and(|latest| self.earlier_text(*latest).is_ok_and(|kept| kept == text))
+        {
+            return Ok(());
+        }
+
+        let next = numbers.first().map_or(1, |latest| latest.saturating_add(1));
+        write_whole(&self.stored_path(next), text.as_bytes())?;
+        numbers
+            .iter()
+            .skip(EARLIER_MAX - 1)
+            .try_for_each(|old| fs::remove_file(self.stored_path(*old)))
+    }
+
+    fn stored_path(&self, number: u32) -> PathBuf {
+        self.history.join(format!("{number}.toml"))
+    }
+
+    /// The numbers of the stored versions, the latest first.
+    fn stored_numbers(&self) -> Vec<u32> {
+        let entries = fs::read_dir(&self.history).into_iter().flatten().flatten();
+        let numbers = entries.filter_map(|entry| {
+            entry
+                .file_name()
+                .to_str()?
+                .strip_suffix(".toml")?
+                .parse()
+                .ok()
+        });
+        let mut numbers: Vec<u32> = numbers.collect();
+        numbers.sort_unstable_by(|a, b| b.cmp(a));
+        numbers
+    }
+}
+
+pub(super) fn unwritable(path: &Path, error: &io::Error) -> EditorError {
+    EditorError::Refused(format!(
+        "'{}' can't be written ({error}): let the server write to that directory",
+        path.display()
+    ))
+}
+
+/// Writes a file so that it appears whole. An existing file keeps its permissions, and a link to it stays a link.
+pub(super) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+    let permissions = path.metadata().map(|file| file.permissions()).ok();
+    if permissions.as_ref().is_some_and(fs::Permissions::readonly) {
+        return Err(io::Error::new(
+            io::ErrorKind::PermissionDenied,
+            "it is read-only",
+        ));
+    }
+
+    let part = path.with_added_extension("part");
+    let written = private::create(&part).and_then(|mut file| {
+        file.write_all(bytes)?;
+        permissions.map_or(Ok(()), |permissions| file.set_permissions(permissions))?;
+        file.sync_all()?;
+        fs::rename(&part, &path)
+    });
+    if written.is_err() {
+        // The temporary file may not have been created.
+        let _ = fs::remove_file(&part);
+    }
+    written
+}

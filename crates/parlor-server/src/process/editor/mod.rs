@@ -1,0 +1,342 @@
+//! The editor for worlds: what the page's routes do with world files.
+
+mod attachments;
+mod creating;
+mod drafter;
+mod drafts;
+mod edited_file;
+mod trial;
+
+use crate::process::opening::WorldOpener;
+use crate::process::wiring::ServerParts;
+use crate::worlds::own::OwnWorlds;
+use crate::worlds::{self, WorldLocation, located, packing};
+use async_trait::async_trait;
+use drafter::RunningDrafts;
+use edited_file::{EditedFile, version_of};
+use parlor_model::Slug;
+use parlor_model::spelling::shorten;
+use parlor_model::world::check;
+use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_ports::world_editor::{
+    AttachedFile, CheckedDraft, DraftTrial, EditableWorld, EditorError, EditorResult, FormChange,
+    NewWorld, SavedWorld, TrialLine, WorldAttachment, WorldDrafter, WorldEditor,
+};
+use serde_json::Value;
+use std::io::Cursor;
+use std::sync::Arc;
+use tokio::sync::{Mutex, Semaphore};
+
+/// How many drafts are checked or played at once; further ones wait.
+const AT_ONCE_MAX: usize = 4;
+
+/// The [`WorldEditor`] of a process.
+pub(super) struct LiveEditor(Arc<EditorState>);
+
+struct EditorState {
+    parts: ServerParts,
+    /// `None` where roles run apart.
+    opener: Option<WorldOpener>,
+    own: Arc<OwnWorlds>,
+    /// Held while a file is written.
+    writing: Mutex<()>,
+    checking: Semaphore,
+    playing: Semaphore,
+    drafting: RunningDrafts,
+}
+
+impl LiveEditor {
+    pub(super) fn new(parts: &ServerParts, opener: Option<WorldOpener>) -> Self {
+        let own = opener.as_ref().map(WorldOpener::own_worlds);
+        Self(Arc::new(EditorState {
+            parts: parts.handles(),
+            own: own.unwrap_or_else(|| Arc::new(OwnWorlds::in_data_dir(&parts.settings.data_dir))),
+            opener,
+            writing: Mutex::default(),
+            checking: Semaphore::new(AT_ONCE_MAX),
+            playing: Semaphore::new(AT_ONCE_MAX),
+            drafting: RunningDrafts::default(),
+        }))
+    }
+}
+
+#[async_trait]
+impl WorldEditor for LiveEditor {
+    fn can_create(&self) -> bool {
+        self.0.opener.is_some()
+    }
+
+    fn schema(&self) -> Value {
+        check::schema(&worlds::vocabulary())
+    }
+
+    async fn list(&self) -> Vec<EditableWorld> {
+        let mut names = self.0.parts.started.clone();
+        names.extend(
+            self.0
+                .own
+                .names()
+                .into_iter()
+                .filter(|name| !self.0.parts.started.contains(name)),
+        );
+
+        let mut worlds = Vec::new();
+        for name in names {
+            if let Ok(file) = self.0.find(name.as_str()).await {
+                worlds.extend(self.0.describe(&file).await);
+            }
+        }
+        worlds
+    }
+
+    async fn create(&self, new: NewWorld) -> EditorResult<SavedWorld> {
+        run_to_completion(self.0.clone().create(new)).await
+    }
+
+    async fn read(&self, name: &str) -> EditorResult<SavedWorld> {
+        self.0.read(name).await
+    }
+
+    async fn earlier(&self, name: &str, number: u32) -> EditorResult<String> {
+        let file = self.0.find(name).await?;
+        blocking(move || file.earlier_text(number)).await
+    }
+
+    async fn check(
+        &self,
+        name: &str,
+        text: String,
+        changes: Vec<FormChange>,
+    ) -> EditorResult<CheckedDraft> {
+        let file = self.0.find(name).await?;
+        Ok(self.0.check_draft(file, text, changes).await?.checked)
+    }
+
+    async fn save(&self, name: &str, text: String, version: String) -> EditorResult<SavedWorld> {
+        run_to_completion(self.0.clone().save(name.to_owned(), text, version)).await
+    }
+
+    async fn attach(
+        &self,
+        name: &str,
+        kind: WorldAttachment,
+        bytes: Vec<u8>,
+    ) -> EditorResult<AttachedFile> {
+        let state = self.0.clone();
+        let file = state.find(name).await?;
+        run_to_completion(async move {
+            let _writing = state.writing.lock().await;
+            blocking(move || attachments::store(&file, &kind, bytes)).await
+        })
+        .await
+    }
+
+    async fn try_out(&self, name: &str, mut trial: DraftTrial) -> EditorResult<Vec<TrialLine>> {
+        let file = self.0.find(name).await?;
+        let draft = self
+            .0
+            .check_draft(file, std::mem::take(&mut trial.text), Vec::new())
+            .await?;
+        let _playing = self.0.playing.acquire().await;
+        trial::run(&self.0.parts, draft.valid_world()?, trial).await
+    }
+
+    async fn pack(&self, name: &str) -> EditorResult<Vec<u8>> {
+        let location = self.0.locate(name).await?;
+        let (world, mut bundle) =
+            blocking(move || packing::bundle_of(&location).map_err(refused)).await?;
+        let added = packing::add_catalogue(&mut bundle, &*self.0.parts.store, &world, false);
+        added.await.map_err(refused)?;
+
+        blocking(move || {
+            let mut zip = Cursor::new(Vec::new());
+            bundle.write(&mut zip).map_err(refused)?;
+            Ok(zip.into_inner())
+        })
+        .await
+    }
+
+    async fn remove(&self, name: &str) -> EditorResult<()> {
+        run_to_completion(self.0.clone().remove(name.to_owned())).await
+    }
+
+    fn drafter(&self) -> &dyn WorldDrafter {
+        self
+    }
+}
+
+impl EditorState {
+    /// The file of the world of this name, which may be a bundled one.
+    async fn locate(&self, name: &str) -> EditorResult<WorldLocation> {
+        match self.find(name).await {
+            Ok(file) => Ok(WorldLocation::File(file.path.clone())),
+            Err(_) if worlds::bundled_names().contains(&name) => {
+                Ok(WorldLocation::Bundled(name.to_owned()))
+            }
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The file of a world that the server was started with, or that was made on the page.
+    async fn find(&self, name: &str) -> EditorResult<Arc<EditedFile>> {
+        let unknown = || {
+            EditorError::Unknown(if worlds::bundled_names().contains(&name) {
+                format!("'{name}' comes with Parlor and has no file to edit: make a copy of it")
+            } else {
+                format!("this server has no file of a world '{}'", shorten(name))
+            })
+        };
+        let name = Slug::new(name).map_err(|_| unknown())?;
+
+        let running = self.parts.registry.file_of(&name).await;
+        let own_path = self.own.file_of(&name);
+        let path = match &running {
+            Some(running) => running.location.path().ok_or_else(unknown)?.to_owned(),
+            None if self.own.has(&name) => own_path.clone(),
+            None => return Err(unknown()),
+        };
+        let is_own = path == own_path;
+        Ok(Arc::new(EditedFile::new(
+            name,
+            path,
+            is_own,
+            running,
+            &self.parts.settings.data_dir,
+        )))
+    }
+
+    async fn describe(&self, file: &Arc<EditedFile>) -> EditorResult<EditableWorld> {
+        let (title, hides_solution, problem) =
+            match (self.parts.registry.worlds().get(&file.name), &file.running) {
+                (Some(world), Some(running)) => (
+                    world.title.clone(),
+                    world.plot.hides_solution(),
+                    running.problem.clone(),
+                ),
+                _ => {
+                    let own = self.own.clone();
+                    let file = file.clone();
+                    blocking(move || Ok(describe_closed(&own, &file))).await?
+                }
+            };
+        Ok(EditableWorld {
+            name: file.name.clone(),
+            title,
+            is_own: file.is_own,
+            is_running: file.running.is_some(),
+            problem,
+            hides_solution,
+        })
+    }
+
+    async fn read(&self, name: &str) -> EditorResult<SavedWorld> {
+        let file = self.find(name).await?;
+        let world = self.describe(&file).await?;
+        blocking(move || {
+            let text = file.text()?;
+            Ok(SavedWorld {
+                world,
+                version: version_of(&text),
+                earlier: file.earlier_versions(&text),
+                text,
+                notes: Vec::new(),
+            })
+        })
+        .await
+    }
+
+    async fn save(
+        self: Arc<Self>,
+        name: String,
+        text: String,
+        version: String,
+    ) -> EditorResult<SavedWorld> {
+        let _writing = self.writing.lock().await;
+        let file = self.find(&name).await?;
+
+        // A conflict is reported before any mistakes, because it may be their cause.
+        let (current, expected) = (file.clone(), version.clone());
+        blocking(move || current.check_version(&expected).map(drop)).await?;
+        let draft = self.check_draft(file.clone(), text, Vec::new()).await?;
+        draft.valid_world()?;
+
+        let name = file.name.clone();
+        blocking(move || file.replace(&draft.checked.text, &version)).await?;
+        tracing::info!(world.name = %name, "the operator saved a world's file");
+        self.parts.registry.reload(&name).await;
+        self.read(name.as_str()).await
+    }
+
+    async fn remove(self: Arc<Self>, name: String) -> EditorResult<()> {
+        let file = self.find(&name).await?;
+        // A draft needs the lock to finish, so it is stopped first.
+        self.drafting.stop(&file.name).await;
+        let _writing = self.writing.lock().await;
+        if !file.is_own || self.parts.started.contains(&file.name) {
+            let why =
+                "the server was started with this world's file: start it without that file instead";
+            return Err(EditorError::Refused(why.to_owned()));
+        }
+        if let Some(opener) = &self.opener {
+            opener
+                .close(&name)
+                .await
+                .map_err(|error| refused(error.into()))?;
+        }
+
+        let own = self.own.clone();
+        let now = self.parts.clock.now();
+        blocking(move || {
+            own.remove(&file.name, now)
+                .and_then(|()| own.remove_draft(&file.name))
+                .map_err(|error| file.unwritable(&error))
+        })
+        .await?;
+        tracing::info!(world.name = name, "the operator removed a world");
+        Ok(())
+    }
+}
+
+/// The title of a closed world, whether it hides a solution, and why it can't be opened if it can't.
+fn describe_closed(own: &OwnWorlds, file: &EditedFile) -> (String, bool, Option<String>) {
+    match own.load(&file.name) {
+        Ok(world) => (world.title.clone(), world.plot.hides_solution(), None),
+        Err(problem) => {
+            let document = located::readable_part(&file.text().unwrap_or_default());
+            let title = document["world"]["title"]
+                .as_str()
+                .unwrap_or(file.name.as_str());
+            (
+                title.to_owned(),
+                document["mystery"]["hide_solution"] == true,
+                Some(problem),
+            )
+        }
+    }
+}
+
+fn refused(error: anyhow::Error) -> EditorError {
+    EditorError::Refused(format!("{error:#}"))
+}
+
+fn unusable(error: anyhow::Error) -> EditorError {
+    EditorError::Unusable(format!("{error:#}"))
+}
+
+/// Runs work that reads files or takes a while on a thread of its own.
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> EditorResult<T> + Send + 'static,
+) -> EditorResult<T> {
+    tokio::task::spawn_blocking(work)
+        .await
+        .map_err(|error| refused(error.into()))?
+}
+
+/// Runs a change in its own task, so that a cancelled caller doesn't leave it half done.
+async fn run_to_completion<T: Send + 'static>(
+    change: impl Future<Output = EditorResult<T>> + Send + 'static,
+) -> EditorResult<T> {
+    tokio::spawn(change)
+        .await
+        .map_err(|error| refused(error.into()))?
+}

@@ -1,0 +1,185 @@
+//! Plays a draft on a store and a clock of its own, as `parlor play` does.
+
+use super::{refused, unusable};
+use crate::ids::{random_id, random_seed};
+use crate::process::models::{self, ModelUse};
+use crate::process::runtime;
+use crate::process::steps::simulated_store;
+use crate::process::wiring::ServerParts;
+use crate::process::workers::named_characters;
+use parlor_dialect::llm::Models;
+use parlor_engine::opening::OpeningRequest;
+use parlor_model::{Character, ManualClock, Sampling, World};
+use parlor_ports::completion::{
+    CharacterCompletion, CompletionListener, CompletionRequest, HistoryLine,
+};
+use parlor_ports::store::{Change, Happening};
+use parlor_ports::world_editor::{DraftTrial, EditorError, EditorResult, TrialLine};
+use parlor_store_sqlite::SqliteOptions;
+use parlor_workers::play::play;
+use parlor_workers::{CompletionService, StepRunner};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio_util::sync::CancellationToken;
+use uuid::Uuid;
+
+/// A conversation is stopped after this many lines.
+const LINES_MAX: usize = 12;
+/// The longest that a trial waits for a language model.
+const TIME_MAX: Duration = Duration::from_secs(300);
+
+pub(super) async fn run(
+    parts: &ServerParts,
+    world: Arc<World>,
+    trial: DraftTrial,
+) -> EditorResult<Vec<TrialLine>> {
+    let names = Vec::from_iter(trial.character);
+    let character = named_characters(&world, &names)
+        .map_err(unusable)?
+        .pop()
+        .cloned();
+    let (world, models) = match trial.uses_model {
+        true => with_models(parts, world)?,
+        false => (world, None),
+    };
+
+    let seed = trial.seed.or(world.seed).unwrap_or_else(random_seed);
+    let pace = runtime::pace_of(&parts.settings, &world);
+    let runtime = runtime::runtime(world.clone(), seed, pace, models).map_err(refused)?;
+    let (store, clock) = simulated_store(SqliteOptions::memory())
+        .await
+        .map_err(refused)?;
+    let runner = Arc::new(StepRunner::new(
+        vec![runtime],
+        store.clone(),
+        clock.clone(),
+        false,
+    ));
+
+    let mut lines = Vec::new();
+    let played = async {
+        if trial.lines.is_empty() {
+            return converse(&runner, &clock, &world, (character, seed), &mut lines).await;
+        }
+        lines.push(answer(&runner, &world, character, trial.lines, seed).await?);
+        Ok(())
+    };
+    let played = tokio::time::timeout(TIME_MAX, played).await;
+    store.close().await;
+
+    match played {
+        Ok(played) => played.map(|()| lines),
+        Err(_) if lines.is_empty() => Err(EditorError::Refused(
+            "the language model did not answer in five minutes: try without it".to_owned(),
+        )),
+        Err(_) => Ok(lines),
+    }
+}
+
+/// The server's models. Their calls count for the world, within the daily limits of the version that runs.
+fn with_models(
+    parts: &ServerParts,
+    mut world: Arc<World>,
+) -> EditorResult<(Arc<World>, Option<Arc<Models>>)> {
+    if let Some(running) = parts.registry.worlds().get(&world.name) {
+        let llm = &mut Arc::make_mut(&mut world).llm;
+        llm.calls_per_day_max = running.llm.calls_per_day_max;
+        llm.tokens_per_day_max = running.llm.tokens_per_day_max;
+    }
+
+    let current = parts.models.current();
+    if models::of_world(&world, &current.config.settings, &current.keys).is_none() {
+        let why = "no language model speaks in this world: connect one, and give the characters a dialect of kind \"llm\"";
+        return Err(EditorError::Refused(why.to_owned()));
+    }
+    let models = models::assemble(
+        &current.config,
+        ModelUse::BySettings,
+        &parts.meter,
+        parts.clock.clone(),
+    );
+    Ok((world, models.map_err(refused)?))
+}
+
+/// Lets the characters talk to each other, and adds what they say to `lines`.
+async fn converse(
+    runner: &StepRunner,
+    clock: &ManualClock,
+    world: &World,
+    (from, seed): (Option<Arc<Character>>, u64),
+    lines: &mut Vec<TrialLine>,
+) -> EditorResult<()> {
+    let refusal = match world.public_cast().count() {
+        0 => Some(
+            "the file has no characters, and bots only come to a running world: save it and go there",
+        ),
+        1 => Some("a conversation needs two characters: say something to this one instead"),
+        _ => None,
+    };
+    if let Some(why) = refusal {
+        return Err(EditorError::Unusable(why.to_owned()));
+    }
+
+    let enough = CancellationToken::new();
+    let collect = |change: &Change| {
+        if let Happening::Message(message) = &change.what
+            && !enough.is_cancelled()
+        {
+            lines.push(TrialLine {
+                speaker: message.from.to_string(),
+                text: message.text.clone(),
+                is_fallback: message.fallback,
+            });
+        }
+        if lines.len() >= LINES_MAX {
+            enough.cancel();
+        }
+    };
+
+    let opening = OpeningRequest {
+        from,
+        ..OpeningRequest::default()
+    };
+    let key = Uuid::new_v5(&Uuid::NAMESPACE_OID, &seed.to_le_bytes());
+    let played =
+        enough.run_until_cancelled(play(runner, clock, &world.name, opening, key, collect));
+    played
+        .await
+        .unwrap_or(Ok(()))
+        .map_err(|error| refused(error.into()))
+}
+
+/// A character's answer to a person.
+async fn answer(
+    runner: &Arc<StepRunner>,
+    world: &World,
+    character: Option<Arc<Character>>,
+    lines: Vec<HistoryLine>,
+    seed: u64,
+) -> EditorResult<TrialLine> {
+    let character = character.or_else(|| world.cast.first().cloned());
+    let character = character.ok_or_else(|| {
+        EditorError::Unusable("the world's file has no characters: add one".to_owned())
+    })?;
+    let request = CompletionRequest {
+        id: random_id(),
+        world: world.name.clone(),
+        character: character.slug.clone(),
+        person: None,
+        lines,
+        note: None,
+        seed: Some(seed),
+        payer: None,
+        sampling: Sampling::default(),
+        client: None,
+    };
+
+    let service = CompletionService::new(runner.clone(), 1);
+    let answer = service.answer(request, CompletionListener::default()).await;
+    let answer = answer.map_err(|error| refused(error.into()))?;
+    Ok(TrialLine {
+        speaker: character.name.to_string(),
+        text: answer.text,
+        is_fallback: answer.fallback,
+    })
+}

@@ -1,0 +1,414 @@
+//! The registry of a process's running worlds. Every world enters, changes and leaves through it; everything else
+//! reads the list that it publishes ([`Worlds`]).
+
+mod reloading;
+
+use crate::process::admission::{self, WorldAdmission};
+use crate::process::catalogue::{CastVersions, CatalogueState, close_conversations_of};
+use crate::process::model_slot::ModelSlot;
+use crate::process::{inboxes, models, ownership, runtime, strangers};
+use crate::worlds::WorldLocation;
+use crate::worlds::watched::{FileStamps, WorldReading};
+use async_trait::async_trait;
+use chrono::{DateTime, Utc};
+use parlor_dialect::registry::BuiltDialects;
+use parlor_model::world::WorldEdition;
+use parlor_model::{Character, Origin, Slug, World};
+use parlor_ports::bus::Bus;
+use parlor_ports::store::Store;
+use parlor_ports::worlds::Worlds;
+use parlor_workers::retention::RetentionPolicy;
+use parlor_workers::{Casting, StepRunner, WorldRuntime, bots};
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
+use tokio::time::sleep;
+use tokio_util::sync::CancellationToken;
+
+/// How often a process checks the files and the catalogues for changes.
+pub(crate) const CHECK_EVERY: Duration = Duration::from_secs(1);
+/// The pause after a check is at least this multiple of the check's duration.
+const PAUSE_FACTOR: u32 = 4;
+
+/// The changes that a process follows. A recorded run can't follow all of them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum FollowedChanges {
+    None,
+    /// Characters and bots that join or leave.
+    Casts,
+    /// The worlds' files as well.
+    All,
+}
+
+pub(crate) struct RegistryOptions {
+    pub(crate) admission: WorldAdmission,
+    pub(crate) bus: Arc<dyn Bus>,
+    pub(crate) runner: Arc<StepRunner>,
+    pub(crate) models: Arc<ModelSlot>,
+    /// Dialects that replace the worlds' dialects of the same names.
+    pub(crate) own_dialects: BuiltDialects,
+    pub(crate) retention: RetentionPolicy,
+    /// Whether this process closes the conversations of characters who leave; one process per store is enough.
+    pub(crate) closes: bool,
+    pub(crate) follows: FollowedChanges,
+}
+
+pub struct WorldRegistry {
+    options: RegistryOptions,
+    /// Held during every change, so that no world is replaced by an older version.
+    entries: Mutex<Vec<RegistryEntry>>,
+    /// The seeds of worlds for which neither the settings nor the file give one.
+    drawn_seeds: parking_lot::Mutex<HashMap<Slug, u64>>,
+    /// The seed of a recorded run that is continued, which overrides all others.
+    kept_seed: parking_lot::Mutex<Option<(Slug, u64)>>,
+    editions: AtomicU64,
+}
+
+struct RegistryEntry {
+    catalogue: CatalogueState,
+    file: RunningFile,
+    /// The state of the files when the running version was read.
+    running_stamps: FileStamps,
+    /// Their state at the latest reading, which may have failed.
+    seen_stamps: FileStamps,
+}
+
+/// The file that a running world comes from.
+#[derive(Clone)]
+pub(crate) struct RunningFile {
+    pub(crate) location: WorldLocation,
+    /// The text of the version that runs.
+    pub(crate) text: Arc<str>,
+    /// Why the file as it is now doesn't run, if it doesn't.
+    pub(crate) problem: Option<String>,
+}
+
+impl RegistryEntry {
+    fn name(&self) -> &Slug {
+        &self.catalogue.file().name
+    }
+}
+
+impl WorldRegistry {
+    pub(crate) fn new(options: RegistryOptions) -> Arc<Self> {
+        let registry = Arc::new(Self {
+            options,
+            entries: Mutex::default(),
+            drawn_seeds: parking_lot::Mutex::default(),
+            kept_seed: parking_lot::Mutex::default(),
+            editions: AtomicU64::new(1),
+        });
+        if registry.options.follows != FollowedChanges::None {
+            registry.runner().ask_for_newcomers(registry.clone());
+        }
+        registry
+    }
+
+    pub fn worlds(&self) -> &Worlds {
+        self.runner().worlds()
+    }
+
+    pub(crate) fn runner(&self) -> &Arc<StepRunner> {
+        &self.options.runner
+    }
+
+    pub(crate) fn admission(&self) -> &WorldAdmission {
+        &self.options.admission
+    }
+
+    /// True if a changed file takes effect.
+    pub(crate) fn follows_files(&self) -> bool {
+        self.options.follows == FollowedChanges::All
+    }
+
+    fn store(&self) -> &dyn Store {
+        &**self.runner().store()
+    }
+
+    /// The file of the running world of this name.
+    pub(crate) async fn file_of(&self, name: &Slug) -> Option<RunningFile> {
+        let entries = self.entries.lock().await;
+        let entry = entries.iter().find(|entry| entry.name() == name)?;
+        Some(entry.file.clone())
+    }
+
+    /// Keeps all worlds as they are until the returned guard is dropped.
+    pub(crate) async fn hold(&self) -> impl Send + Sync + use<'_> {
+        self.entries.lock().await
+    }
+
+    /// Adds the worlds that the process is started with.
+    pub(crate) async fn start_with(&self, readings: Vec<WorldReading>) -> anyhow::Result<()> {
+        let files = readings.iter().map(|reading| self.admit(reading));
+        let files = files.collect::<anyhow::Result<Vec<_>>>()?;
+        ownership::claim(&*self.options.bus, self.store(), &files).await?;
+        self.record_retention(&files).await;
+
+        let mut entries = self.entries.lock().await;
+        for (reading, file) in readings.into_iter().zip(files) {
+            entries.push(self.enter(reading, file).await?);
+        }
+        self.renew_decision_models()
+    }
+
+    /// Adds a world to a running process.
+    pub(crate) async fn open(&self, reading: WorldReading) -> anyhow::Result<()> {
+        let file = self.admit(&reading)?;
+        let files = std::slice::from_ref(&file);
+        ownership::claim(&*self.options.bus, self.store(), files).await?;
+
+        let mut entries = self.entries.lock().await;
+        admission::check_own_inboxes(&file, entries.iter().map(|entry| entry.catalogue.file()))?;
+        strangers::warn(files, &self.options.models.current().config);
+        self.record_retention(files).await;
+        self.options.models.switches.note_opened(&file.name);
+
+        entries.push(self.enter(reading, file.clone()).await?);
+        if let Err(error) = self.renew_decision_models() {
+            entries.pop();
+            self.runner().remove_world(&file.name);
+            return Err(error);
+        }
+        Ok(())
+    }
+
+    /// Stops running the world of this name. End its roles first.
+    pub(crate) async fn close(&self, name: &Slug) {
+        let mut entries = self.entries.lock().await;
+        entries.retain(|entry| entry.name() != name);
+        self.runner().remove_world(name);
+    }
+
+    /// Checks for changes periodically until shutdown.
+    pub async fn run(self: Arc<Self>, shutdown: CancellationToken) {
+        if self.options.follows == FollowedChanges::None {
+            return;
+        }
+
+        let mut pause = Duration::ZERO;
+        while let Some(()) = shutdown.run_until_cancelled(sleep(pause)).await {
+            let began = Instant::now();
+            self.follow_changes(None).await;
+            // Reading a large cast is slow, and in a large cast someone is always joining or leaving.
+            pause = CHECK_EVERY.max(began.elapsed() * PAUSE_FACTOR);
+        }
+    }
+
+    /// Builds a world's runtime with the current models.
+    pub(crate) fn runtime_of(&self, world: Arc<World>) -> anyhow::Result<WorldRuntime> {
+        let seed = self.seed_of(&world);
+        let pace = runtime::pace_of(&self.options.admission.settings, &world);
+        let mut runtime = runtime::runtime(world, seed, pace, self.options.models.models())?;
+        runtime.dialects.extend(self.options.own_dialects.clone());
+        Ok(runtime)
+    }
+
+    /// Rebuilds the running worlds with the current models. The caller [holds](Self::hold) them.
+    pub(crate) fn rebuild(&self) -> anyhow::Result<()> {
+        for world in self.worlds().all().iter() {
+            self.runner().recast(self.runtime_of(world.clone())?);
+        }
+        Ok(())
+    }
+
+    /// Makes a world's runtimes use this seed from now on.
+    pub(crate) fn keep_seed(&self, world: &Slug, seed: u64) {
+        *self.kept_seed.lock() = Some((world.clone(), seed));
+    }
+
+    fn seed_of(&self, world: &World) -> u64 {
+        let settings = &self.options.admission.settings;
+        let kept = self
+            .kept_seed
+            .lock()
+            .clone()
+            .filter(|(name, _)| *name == world.name);
+        let given = kept.map(|(_, seed)| seed).or(settings.seed).or(world.seed);
+        given.unwrap_or_else(|| {
+            let mut drawn = self.drawn_seeds.lock();
+            *drawn
+                .entry(world.name.clone())
+                .or_insert_with(|| runtime::seed_of(settings, world))
+        })
+    }
+
+    /// The world as this process would run it, before anybody joins its cast.
+    fn admit(&self, reading: &WorldReading) -> anyhow::Result<Arc<World>> {
+        let path = reading.location.path();
+        let mut world = self
+            .admission()
+            .admit(reading.world.clone(), path.is_none())?;
+        world.edition = WorldEdition {
+            number: self.editions.fetch_add(1, Ordering::Relaxed),
+            file: path.map(|path| path.display().to_string()),
+        };
+        Ok(Arc::new(world))
+    }
+
+    /// Starts running an admitted world.
+    async fn enter(
+        &self,
+        reading: WorldReading,
+        file: Arc<World>,
+    ) -> anyhow::Result<RegistryEntry> {
+        let (entry, world) = self.prepare(reading, file).await?;
+        self.runner().add_world(self.runtime_of(world)?);
+        Ok(entry)
+    }
+
+    /// Reads who has joined a world, and declares its inboxes. Returns its entry, and the world with its whole cast.
+    async fn prepare(
+        &self,
+        reading: WorldReading,
+        file: Arc<World>,
+    ) -> anyhow::Result<(RegistryEntry, Arc<World>)> {
+        let mut catalogue = CatalogueState::of(file.clone());
+        let mut world = file.clone();
+        if self.options.follows != FollowedChanges::None {
+            let versions = CastVersions::read(self.store(), file.has_bots()).await?;
+            let grown = catalogue.follow(self.store(), &versions, self.runner().clock().now());
+            world = grown.await?.unwrap_or(world);
+        }
+
+        models::check_prices(
+            std::slice::from_ref(&world),
+            &self.options.models.current().config,
+        )?;
+        inboxes::declare(&*self.options.bus, &mut world, &file).await?;
+
+        let entry = RegistryEntry {
+            catalogue,
+            file: RunningFile {
+                location: reading.location,
+                text: reading.text,
+                problem: None,
+            },
+            running_stamps: reading.stamps.clone(),
+            seen_stamps: reading.stamps,
+        };
+        Ok((entry, world))
+    }
+
+    /// Records the retention that this process asks for, before its worlds write anything. A failure doesn't stop the
+    /// process, because the retention role retries before it deletes anything.
+    async fn record_retention(&self, worlds: &[Arc<World>]) {
+        let now = self.runner().clock().now();
+        if let Err(error) = self
+            .options
+            .retention
+            .record_start(self.store(), worlds, now)
+            .await
+        {
+            tracing::warn!(%error, "the retention that this process asks for is not recorded yet");
+        }
+    }
+
+    fn renew_decision_models(&self) -> anyhow::Result<()> {
+        let deciders =
+            runtime::decision_models(&self.worlds().all(), self.options.models.models())?;
+        self.runner().let_decide(deciders);
+        Ok(())
+    }
+
+    /// Passes any changes to the runner. Returns false if that fails for `wanted`. Failures are logged and retried.
+    async fn follow_changes(&self, wanted: Option<&Slug>) -> bool {
+        let mut entries = self.entries.lock().await;
+        if self.follows_files() {
+            self.reload_changed(&mut entries).await;
+        }
+
+        let has_bots = entries
+            .iter()
+            .any(|entry| entry.catalogue.file().has_bots());
+        let versions = match CastVersions::read(self.store(), has_bots).await {
+            Ok(versions) => versions,
+            Err(error) => return report_unchecked(&error.into()),
+        };
+
+        let expired_before = bots::expired_before(self.runner(), self.runner().clock().now());
+        let mut is_known = true;
+        for entry in entries.iter_mut() {
+            let world = match entry
+                .catalogue
+                .follow(self.store(), &versions, expired_before)
+                .await
+            {
+                Ok(Some(world)) => world,
+                Ok(None) => continue,
+                Err(error) => return report_unchecked(&error),
+            };
+            if let Err(error) = self.change_cast(world).await {
+                tracing::warn!(world.name = %entry.name(), error = format!("{error:#}"),
+                    "the cast can't be changed, will try again");
+                is_known &= wanted != Some(entry.name());
+                entry.catalogue.forget_versions();
+            }
+        }
+        is_known
+    }
+
+    async fn change_cast(&self, world: Arc<World>) -> anyhow::Result<()> {
+        let Some(before) = self.worlds().get(&world.name) else {
+            return Ok(());
+        };
+        let newcomers = inboxes::missing_from(&before, &world);
+        inboxes::declare_newcomers(&*self.options.bus, &world, &newcomers).await?;
+
+        self.runner().recast(self.runtime_of(world.clone())?);
+        tracing::info!(world.name = %world.name, cast = world.cast.len(), "the cast has changed");
+        self.clean_up_after(&before, &world).await
+    }
+
+    /// Closes the conversations of the characters that have left, and forgets the inboxes of such bots.
+    async fn clean_up_after(&self, before: &World, world: &World) -> anyhow::Result<()> {
+        let (bots, left): (Vec<_>, Vec<_>) =
+            departed(before, world).partition(|who| who.origin == Origin::Registered);
+        if !bots.is_empty() {
+            // Their inboxes are deleted by the process that hosted them or swept them out.
+            self.options
+                .bus
+                .forget(&world.name, &inboxes::unused_inboxes(before, world));
+        }
+        if !self.options.closes || world.has_chat() {
+            return Ok(());
+        }
+
+        for character in left {
+            // Another character may have taken the name by now.
+            let next = world.named(&character.name).and_then(|next| next.since);
+            let until = next.unwrap_or(DateTime::<Utc>::MAX_UTC);
+            let now = self.runner().clock().now();
+            close_conversations_of(self.store(), (&world.name, &character.name), until, now)
+                .await?;
+        }
+        Ok(())
+    }
+}
+
+/// The characters of `before` that `world` no longer has. A conversation knows its participants by name, so a character
+/// that was renamed counts too.
+fn departed<'a>(before: &'a World, world: &World) -> impl Iterator<Item = &'a Arc<Character>> {
+    before.cast.iter().filter(|who| {
+        let now = world.character(&who.slug);
+        !now.is_some_and(|now| now.since == who.since && now.name == who.name)
+    })
+}
+
+/// Logs that the casts can't be checked, and returns false.
+fn report_unchecked(error: &anyhow::Error) -> bool {
+    // Only a debug message: the parts that need the store report its outage.
+    tracing::debug!(
+        error = format!("{error:#}"),
+        "the casts can't be checked for changes"
+    );
+    false
+}
+
+#[async_trait]
+impl Casting for WorldRegistry {
+    async fn look(&self, world: &Slug) -> bool {
+        self.follow_changes(Some(world)).await
+    }
+}

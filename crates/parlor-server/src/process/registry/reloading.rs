@@ -1,0 +1,170 @@
+//! Replaces a running world when its files change. If they can't be used, the old version keeps running.
+
+use super::{RegistryEntry, WorldRegistry, departed};
+use crate::process::{admission, runtime, strangers};
+use crate::worlds::watched::{self, FileStamps, WorldReading};
+use anyhow::anyhow;
+use parlor_model::{Origin, Slug, World};
+use parlor_ports::PortError;
+use std::time::Duration;
+use tokio::task::spawn_blocking;
+
+/// How long changed files must stay the same before they are read. Half of a file may be a valid world with half of
+/// the cast.
+const SETTLED_AFTER: Duration = Duration::from_millis(200);
+
+impl WorldRegistry {
+    /// Reads a running world's files now. The outcome is in its [`super::RunningFile`].
+    pub(crate) async fn reload(&self, name: &Slug) {
+        let mut entries = self.entries.lock().await;
+        if let Some(index) = entries.iter().position(|entry| entry.name() == name) {
+            self.reload_entry(&mut entries, index).await;
+        }
+    }
+
+    /// Checks, without changing anything, that a world would take no inbox of another running world.
+    pub(crate) async fn check_own_inboxes(&self, world: &World) -> anyhow::Result<()> {
+        check_new_inboxes(world, &self.entries.lock().await)
+    }
+
+    /// Reloads the worlds whose files have changed, and have been written completely.
+    pub(super) async fn reload_changed(&self, entries: &mut [RegistryEntry]) {
+        for index in 0..entries.len() {
+            let seen = &entries[index].seen_stamps;
+            if seen.is_empty() {
+                continue;
+            }
+            let changed = current(seen).await;
+            if changed == *seen {
+                continue;
+            }
+
+            tokio::time::sleep(SETTLED_AFTER).await;
+            if current(seen).await == changed {
+                self.reload_entry(entries, index).await;
+            }
+        }
+    }
+
+    async fn reload_entry(&self, entries: &mut [RegistryEntry], index: usize) {
+        let location = entries[index].file.location.clone();
+        let Ok(read) = spawn_blocking(move || watched::read(location)).await else {
+            return;
+        };
+        let (stamps, outcome) = match read {
+            Ok(reading) => (
+                reading.stamps.clone(),
+                self.replace(entries, index, reading).await,
+            ),
+            Err(failed) => (failed.stamps, Err(failed.error)),
+        };
+
+        let entry = &mut entries[index];
+        let error = outcome.err();
+        // If the store or the bus is away, the same files are tried again at the next check.
+        let cause = error
+            .as_ref()
+            .and_then(anyhow::Error::downcast_ref::<PortError>);
+        if !cause.is_some_and(PortError::is_retryable) {
+            entry.seen_stamps = stamps;
+        }
+
+        let problem = error.map(|error| format!("{error:#}"));
+        if let Some(problem) = problem.as_ref().filter(|_| problem != entry.file.problem) {
+            tracing::warn!(world.name = %entry.name(),
+                "the world's file has changed but can't be used, so its earlier version keeps running: {problem}");
+        }
+        entry.file.problem = problem;
+    }
+
+    /// Replaces a running world. Everything that can fail is done before the first change.
+    async fn replace(
+        &self,
+        entries: &mut [RegistryEntry],
+        index: usize,
+        reading: WorldReading,
+    ) -> anyhow::Result<()> {
+        let running = &entries[index];
+        if reading.text == running.file.text
+            && reading.stamps.has_same_named_files(&running.running_stamps)
+        {
+            return Ok(());
+        }
+
+        let file = self.admit(&reading)?;
+        admission::check_replaces(&file, running.catalogue.file())
+            .map_err(|fixed| anyhow!("{fixed}: undo that change, or restart the server"))?;
+        admission::check_startable(&file)?;
+        check_new_inboxes(&file, entries)?;
+
+        let files = std::slice::from_ref(&file);
+        let (entry, world) = self.prepare(reading, file.clone()).await?;
+        runtime::decision_models(files, self.options.models.models())?;
+        let next = self.runtime_of(world.clone())?;
+        let before = self
+            .worlds()
+            .get(&world.name)
+            .unwrap_or_else(|| world.clone());
+        if before.retention != world.retention {
+            self.record_retention(files).await;
+        }
+
+        self.runner()
+            .note_departures(&before, &world, former_recipients(&before, &world));
+        self.runner().recast(next);
+        entries[index] = entry;
+        tracing::info!(world.name = %world.name, "the world's file has changed, and the new version runs");
+        if before.access != world.access {
+            strangers::warn(files, &self.options.models.current().config);
+        }
+
+        let cleaned = self.clean_up_after(&before, &world).await;
+        if let Err(error) = self.renew_decision_models().and(cleaned) {
+            tracing::warn!(world.name = %world.name, error = format!("{error:#}"),
+                "conversations of the world's earlier version may stay open until they time out");
+        }
+        Ok(())
+    }
+}
+
+async fn current(stamps: &FileStamps) -> FileStamps {
+    let copy = stamps.clone();
+    spawn_blocking(move || copy.now())
+        .await
+        .unwrap_or_else(|_| stamps.clone())
+}
+
+/// Checks that a world takes no inbox of the other worlds, unless its running version does so already.
+fn check_new_inboxes(world: &World, entries: &[RegistryEntry]) -> anyhow::Result<()> {
+    let files = || entries.iter().map(|entry| entry.catalogue.file());
+    let running = files().find(|file| file.name == world.name);
+    let checked = admission::check_own_inboxes(world, files());
+    if checked.is_err()
+        && running.is_some_and(|running| admission::check_own_inboxes(running, files()).is_err())
+    {
+        return Ok(());
+    }
+    checked
+}
+
+/// The characters and places of the earlier version whose inboxes may still hold events that the new one refuses.
+fn former_recipients(before: &World, world: &World) -> Vec<Slug> {
+    let moved = before.cast.iter().filter(|who| {
+        let now = world
+            .character(&who.slug)
+            .filter(|_| who.origin == Origin::World);
+        now.is_some_and(|now| world.inbox_of(now) != before.inbox_of(who))
+    });
+    let characters = departed(before, world)
+        .filter(|who| who.origin != Origin::Registered)
+        .chain(moved);
+
+    let places = before.places.iter().filter(|place| {
+        let now = world.place(&place.slug);
+        now.is_none_or(|now| world.inbox_of_place(now) != before.inbox_of_place(place))
+    });
+    characters
+        .map(|who| who.slug.clone())
+        .chain(places.map(|place| place.slug.clone()))
+        .collect()
+}

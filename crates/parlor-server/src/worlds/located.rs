@@ -1,0 +1,154 @@
+//! Translates between the places in a world file's text and the JSON pointers by which forms address its values.
+
+use parlor_model::json_schema::escape;
+use parlor_model::world::check::{FileProblem, LocatedFile};
+use parlor_ports::world_editor::WorldFinding;
+use serde_json::{Value, json};
+use std::collections::HashMap;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+/// A problem that the caller has found, at the value that `pointer` names.
+pub(crate) struct PointedProblem {
+    pub(crate) pointer: String,
+    pub(crate) message: String,
+    pub(crate) help: Option<String>,
+}
+
+/// The tables of a text as JSON; `None` if it is not valid TOML.
+pub(crate) fn document_of(text: &str) -> Option<Value> {
+    let file = LocatedFile::read(text, &json!({}));
+    file.is_good().then(|| file.json().clone())
+}
+
+/// As much of a text's tables as can be read.
+pub(crate) fn readable_part(text: &str) -> Value {
+    LocatedFile::read(text, &json!({})).json().clone()
+}
+
+/// Gives problems their lines and columns in `text`, which is valid TOML.
+pub(crate) fn locate(text: &str, file: &str, problems: Vec<PointedProblem>) -> Vec<FileProblem> {
+    if problems.is_empty() {
+        return Vec::new();
+    }
+    let mut located = LocatedFile::read(text, &json!({}));
+    for problem in problems {
+        located.blame(&problem.pointer, problem.message, problem.help);
+    }
+    located.into_problems(file).0
+}
+
+/// Adds to each problem the pointer of the innermost value or table that begins at its place. The pointer is empty if
+/// there is none, as for a mistake of syntax.
+pub(crate) fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding> {
+    let mut pointers = HashMap::new();
+    if let Some(table) = Some(text)
+        .filter(|_| !problems.is_empty())
+        .and_then(|text| DeTable::parse(text).ok())
+    {
+        collect(
+            &Spanned::new(0..0, DeValue::Table(table.into_inner())),
+            "",
+            &mut pointers,
+        );
+    }
+
+    let line_starts: Vec<usize> = std::iter::once(0)
+        .chain(text.match_indices('\n').map(|(at, _)| at + 1))
+        .collect();
+    let pointer_of = |problem: &FileProblem| {
+        let start = *line_starts.get(problem.line.checked_sub(1)?)?;
+        let (within, _) = text[start..]
+            .char_indices()
+            .nth(problem.column.checked_sub(1)?)?;
+        pointers.get(&(start + within)).cloned()
+    };
+    let finding = |problem: FileProblem| WorldFinding {
+        pointer: pointer_of(&problem).unwrap_or_default(),
+        problem,
+    };
+    problems.into_iter().map(finding).collect()
+}
+
+/// Notes the offsets at which the keys and values inside `node` begin. The parser has limited their depth.
+fn collect(node: &Spanned<DeValue<'_>>, pointer: &str, pointers: &mut HashMap<usize, String>) {
+    let mut add = |pointer: String, starts: [usize; 2], value: &Spanned<DeValue<'_>>| {
+        pointers.extend(starts.map(|start| (start, pointer.clone())));
+        collect(value, &pointer, pointers);
+    };
+    match node.get_ref() {
+        DeValue::Table(table) => {
+            for (key, value) in table {
+                add(
+                    format!("{pointer}/{}", escape(key.get_ref())),
+                    [key.span().start, value.span().start],
+                    value,
+                );
+            }
+        }
+        DeValue::Array(list) => {
+            for (index, value) in list.iter().enumerate() {
+                add(format!("{pointer}/{index}"), [value.span().start; 2], value);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// The values that `pattern` matches, each with its pointer. A `*` in it stands for every key or entry.
+pub(crate) fn matching<'a>(document: &'a Value, pattern: &str) -> Vec<(String, &'a Value)> {
+    let mut found = vec![(String::new(), document)];
+    for wanted in pattern.split('/').skip(1) {
+        let mut inner = Vec::new();
+        for (pointer, value) in found {
+            let keyed = value.as_object().into_iter().flatten();
+            let keyed = keyed.filter(|(key, _)| wanted == "*" || *key == wanted);
+            inner.extend(keyed.map(|(key, value)| (format!("{pointer}/{}", escape(key)), value)));
+
+            let listed = value
+                .as_array()
+                .filter(|_| wanted == "*")
+                .into_iter()
+                .flatten();
+            inner.extend(
+                listed
+                    .enumerate()
+                    .map(|(index, value)| (format!("{pointer}/{index}"), value)),
+            );
+        }
+        found = inner;
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use parlor_model::world::check;
+
+    #[test]
+    fn each_problem_points_at_its_value_or_its_table() {
+        let text = "[world]\nname = \"w\"\ntitle = \"Café\"\npase = \"1s\"\n\n[[characters]]\nname = \"Zoë\"\n\
+                    friends = [\"Zoë\", \"Nobody\"]\n\n[[characters]]\npersona = \"No name.\"\n\n[[characters]]\nname = \"Bo\"\n\
+                    traits = { openness = 7 }\n";
+        let pointers = |text: &str| {
+            let problems = check::load(text, "w.toml", &crate::worlds::vocabulary(), &|_| {
+                Err(String::new())
+            });
+            let findings = with_pointers(text, problems.unwrap_err().0).into_iter();
+            Vec::from_iter(findings.map(|finding| finding.pointer))
+        };
+
+        assert_eq!(
+            pointers(text),
+            [
+                "/world/pase",
+                "/characters/1",
+                "/characters/2/traits/openness"
+            ]
+        );
+        let named = text.replace("persona", "name");
+        assert!(pointers(&named).contains(&"/characters/0/friends/1".to_owned()));
+        assert_eq!(pointers("[world]\nname = \"w\n"), [""]);
+    }
+}
