@@ -100,8 +100,8 @@ impl MeanEstimate {
 /// mathematical functions", 26.7.3 and 26.7.4. The leading terms give the complement. If subtracting it leaves too
 /// little precision, the remaining terms are summed to get the tail directly.
 fn two_sided_p(t: f64, freedom: u32) -> f64 {
-    let angle = (t / f64::from(freedom).sqrt()).atan();
-    let (sin, cos) = angle.sin_cos();
+    let angle = libm::atan(t / f64::from(freedom).sqrt());
+    let (sin, cos) = libm::sincos(angle);
     let is_odd = !freedom.is_multiple_of(2);
     let (start, factor) = if is_odd {
         (2.0 * angle / PI, 2.0 * sin / PI)

@@ -193,7 +193,8 @@ impl Export {
 /// Creates the directory. A non-empty one is accepted with `force`, or with `resume` if it holds results.
 pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
-    std::fs::create_dir_all(dir).with_context(|| format!("'{shown}' can't be made"))?;
+    let made = parlor_os::files::check_name(dir).and_then(|()| std::fs::create_dir_all(dir));
+    made.with_context(|| format!("'{shown}' can't be made"))?;
     let mut entries = std::fs::read_dir(dir).with_context(|| format!("'{shown}' can't be read"))?;
     let has_results = [MANIFEST, REPLIES, "runs.csv", "runs.parquet"]
         .iter()

@@ -1,9 +1,10 @@
 //! Stops an experiment early but cleanly: calls in flight finish, and the results so far are written.
 
 use parlor_console::ExitStatus;
+use parlor_os::StopRequest;
+use parlor_os::signals::StopListener;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 
 /// The exit status that shells report for a program killed by SIGINT.
@@ -38,17 +39,16 @@ pub(super) struct StopSignal {
 impl StopSignal {
     /// A stop signal that Ctrl-C and SIGTERM also trigger. A second one ends the process at once.
     pub(super) fn with_signals() -> std::io::Result<Self> {
-        let mut interrupt = signal(SignalKind::interrupt())?;
-        let mut terminate = signal(SignalKind::terminate())?;
+        let mut signals = StopListener::new(&[StopRequest::Interrupt, StopRequest::Terminate])?;
         let stop = Self::default();
         let own = stop.clone();
         tokio::spawn(async move {
-            tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
+            signals.next().await;
             own.give(StopReason::Signal);
             eprintln!(
                 "stopping: work in progress is finished and saved; interrupt again to stop at once"
             );
-            tokio::select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
+            signals.next().await;
             std::process::exit(INTERRUPTED);
         });
         Ok(stop)

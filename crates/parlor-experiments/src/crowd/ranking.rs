@@ -38,7 +38,7 @@ impl PostScorer {
 #[inline]
 fn exp2(x: f64) -> f64 {
     if x < -0.002 {
-        return x.exp2();
+        return libm::exp2(x);
     }
     let y = x * std::f64::consts::LN_2;
     1.0 + y + y * y * (0.5 + y * (1.0 / 6.0) + y * y * (1.0 / 24.0))
@@ -46,7 +46,7 @@ fn exp2(x: f64) -> f64 {
 
 /// The popularity score for this many likes, replies and reposts.
 pub(super) fn popularity(reactions: u32) -> f64 {
-    (1.0 + f64::from(reactions)).log10()
+    libm::log10(1.0 + f64::from(reactions))
 }
 
 /// Yields the indexes of ranks, highest first. Ties go to the earlier index.

@@ -104,7 +104,7 @@ impl Crowd<'_> {
         let passes_on = if behaviour.has_thresholds() {
             times >= behaviour.sources && self.is_over_threshold(reader, times)
         } else if times > 1 {
-            let reinforced = behaviour.reinforcement.powf(f64::from(times - 1));
+            let reinforced = libm::pow(behaviour.reinforcement, f64::from(times - 1));
             let chance = self.rules.repost * (1.0 + interest) * reinforced;
             dice.chance("experiment.again", chance)
         } else {

@@ -49,7 +49,7 @@ fn degrees_of_a_random_graph_are_binomial_erdos_renyi() {
         seen[graph.followed(account).len().min(21)] += 1.0;
     }
     let mut law = [0.0_f64; 22];
-    let mut term = (-f64::from(degree)).exp();
+    let mut term = libm::exp(-f64::from(degree));
     for (k, expected) in law.iter_mut().enumerate().take(21) {
         *expected = term * f64::from(accounts);
         term *= f64::from(degree) / (k + 1) as f64;

@@ -34,7 +34,7 @@ impl ChartAxis {
         });
         let high = if high - low > 1e-9 { high } else { low + 1.0 };
         let rough = (high - low) / 5.0;
-        let unit = 10_f64.powf(rough.log10().floor());
+        let unit = libm::pow(10.0, libm::log10(rough).floor());
         let is_enough = |times: &f64| times * unit >= rough;
         let step = unit * [1.0, 2.0, 5.0].into_iter().find(is_enough).unwrap_or(10.0);
         Self {

@@ -79,7 +79,7 @@ fn ties_among(graph: &Graph, accounts: &[u32]) -> Vec<(usize, usize)> {
 fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
     let ideal = (1.0 / count as f64).sqrt();
     let spiral = |place: usize| {
-        let (sin, cos) = (place as f64 * 2.4).sin_cos();
+        let (sin, cos) = libm::sincos(place as f64 * 2.4);
         let out = (place as f64 + 0.5).sqrt() * ideal;
         (out * cos, out * sin)
     };
@@ -104,7 +104,7 @@ fn lay_out(count: usize, ties: &[(usize, usize)]) -> Vec<(f64, f64)> {
 
         let far = 0.15 * f64::from(ROUNDS - round) / f64::from(ROUNDS);
         for (place, (x, y)) in places.iter_mut().zip(moves) {
-            let part = (far / x.hypot(y).max(1e-9)).min(1.0);
+            let part = (far / libm::hypot(x, y).max(1e-9)).min(1.0);
             *place = (place.0 + x * part, place.1 + y * part);
         }
     }
@@ -140,7 +140,7 @@ pub(super) fn cascade(run: &FinishedRun<'_>, post: usize) -> String {
     for (place, sharer) in sharers.iter().enumerate().skip(1) {
         free[place] = free[sharer.parent as usize];
         free[sharer.parent as usize] += leaves[place];
-        let (sin, cos) = ((free[place] + leaves[place] / 2.0) / leaves[0] * TAU).sin_cos();
+        let (sin, cos) = libm::sincos((free[place] + leaves[place] / 2.0) / leaves[0] * TAU);
         let out = f64::from(sharer.depth) / f64::from(depth);
         drawn.push(DrawnAccount {
             account: sharer.account,

@@ -153,7 +153,7 @@ impl<'a> Simulation<'a> {
     fn pause(&mut self) -> f64 {
         let rules = self.crowd.rules();
         let per_hour = (rules.posts_per_hour + rules.reads_per_hour) * self.crowd.people.active();
-        let pause = -(1.0 - self.clock.unit()).ln();
+        let pause = -libm::log(1.0 - self.clock.unit());
         if per_hour > 0.0 {
             pause / per_hour * 3_600_000.0
         } else {

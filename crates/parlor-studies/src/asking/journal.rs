@@ -4,17 +4,17 @@
 use super::caps::ModelSpending;
 use super::foreseen::temperature_sent;
 use super::prompt::CrowdPrompt;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use parlor_console::output::{unreadable, unwritable};
 use parlor_experiments::report::ReplyOrigin;
 use parlor_model::TokenCount;
+use parlor_os::files;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, HashMap};
-use std::fs::{File, TryLockError};
-use std::io::{BufRead, BufReader, BufWriter, Write};
-use std::os::unix::fs::FileExt;
+use std::fs::File;
+use std::io::{BufRead, BufReader, BufWriter, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 
 pub(crate) const REPLIES: &str = "replies.jsonl";
@@ -171,8 +171,14 @@ impl JournalFile {
 
     fn line(&self, entry: &JournalEntry) -> std::io::Result<Vec<u8>> {
         let mut line = vec![0; entry.length];
-        self.file.read_exact_at(&mut line, entry.start)?;
+        self.file_at(entry.start)?.read_exact(&mut line)?;
         Ok(line)
+    }
+
+    fn file_at(&self, position: u64) -> std::io::Result<&File> {
+        let mut file = &self.file;
+        file.seek(SeekFrom::Start(position))?;
+        Ok(file)
     }
 
     fn append(
@@ -182,7 +188,9 @@ impl JournalFile {
         reply: &str,
         line: &[u8],
     ) -> anyhow::Result<()> {
-        let written = self.file.write_all_at(line, self.end);
+        let written = self
+            .file_at(self.end)
+            .and_then(|mut file| file.write_all(line));
         written.with_context(|| unwritable(&self.path))?;
         let entry = JournalEntry {
             origin,
@@ -210,7 +218,7 @@ impl ReplyJournal {
         let path = dir.join(REPLIES);
         let mut file = locked(&path)?;
         if anew && file.metadata()?.len() > 0 {
-            std::fs::rename(&path, dir.join(SET_ASIDE))?;
+            files::rename_and_unlock(file, &path, &dir.join(SET_ASIDE))?;
             file = locked(&path)?;
         }
         let own = self.own.insert(JournalFile::read(path, file)?);
@@ -324,10 +332,10 @@ impl ReplyJournal {
             entries
                 .iter()
                 .try_for_each(|(_, entry)| out.write_all(&own.line(entry)?))?;
-            out.into_inner()?.sync_all()?;
-            std::fs::rename(&next, &own.path)
+            out.into_inner()?.sync_all()
         };
-        write().with_context(|| unwritable(&next))
+        write().with_context(|| unwritable(&next))?;
+        files::rename_and_unlock(own.file, &next, &own.path).with_context(|| unwritable(&own.path))
     }
 }
 
@@ -356,21 +364,15 @@ pub(crate) fn are_shared(path: &Path) -> Option<bool> {
 }
 
 fn locked(path: &Path) -> anyhow::Result<File> {
-    let file = File::options()
-        .read(true)
-        .write(true)
-        .create(true)
-        .truncate(false)
-        .open(path);
-    let file = file.with_context(|| unwritable(path))?;
-    match file.try_lock() {
-        Err(TryLockError::WouldBlock) => bail!(
+    let mut options = File::options();
+    options.read(true).write(true).create(true).truncate(false);
+    let file = files::open_locked(path, &mut options).with_context(|| unwritable(path))?;
+    file.with_context(|| {
+        format!(
             "another experiment writes to '{}': wait for it, or choose another --out",
             path.display()
-        ),
-        // Some network file systems have no locks.
-        Ok(()) | Err(TryLockError::Error(_)) => Ok(file),
-    }
+        )
+    })
 }
 
 #[cfg(test)]
