@@ -1,6 +1,6 @@
 //! A progress bar for the terminal: progress, rate and time remaining.
 
-use std::io::{IsTerminal, Write, stderr};
+use std::io::{Write, stderr};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
@@ -23,7 +23,7 @@ impl ProgressBar {
         Self {
             what,
             work,
-            is_shown: is_wanted && stderr().is_terminal(),
+            is_shown: is_wanted && crate::render::can_draw_on(&stderr()),
             begun: Instant::now(),
         }
     }

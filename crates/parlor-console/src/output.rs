@@ -1,11 +1,10 @@
 //! What commands write: lines on standard output, and files.
 
 use anyhow::{Context, bail};
-use parlor_model::private;
+use parlor_os::{files, private};
 use std::fs::{File, OpenOptions};
 use std::io::ErrorKind;
 use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 
 /// Creates a file, replacing an existing one only with `force`.
@@ -16,7 +15,7 @@ pub fn create(path: &Path, force: bool) -> anyhow::Result<File> {
 /// Like [`create`], for a file that holds what people said: a new file is private to its owner. A replaced file
 /// keeps its permissions.
 pub fn create_private(path: &Path, force: bool) -> anyhow::Result<File> {
-    open(path, force, OpenOptions::new().mode(private::FILE))
+    open(path, force, &mut private::options())
 }
 
 fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<File> {
@@ -25,7 +24,7 @@ fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<F
         .create_new(!force)
         .create(force)
         .truncate(force);
-    match options.open(path) {
+    match files::check_name(path).and_then(|()| options.open(path)) {
         Ok(file) => Ok(file),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => bail!(
             "'{}' is there already: choose another name, or replace it with --force",

@@ -11,9 +11,14 @@ use std::io::IsTerminal;
 /// Length of the rule in the owl post.
 const RULE_CHARS: usize = 48;
 
+/// True if a stream is a terminal on which the cursor can be moved and text can be coloured.
+pub fn can_draw_on(stream: &impl IsTerminal) -> bool {
+    stream.is_terminal() && parlor_os::terminal::has_escape_sequences()
+}
+
 /// True if a stream should be coloured: it is a terminal, and `NO_COLOR` is not set.
 pub fn colours(stream: &impl IsTerminal) -> bool {
-    stream.is_terminal() && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
+    can_draw_on(stream) && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty())
 }
 
 /// Renders lines for people.

@@ -5,7 +5,7 @@ use super::course::{self, Lesson};
 use super::progress::LessonProgress;
 use super::servers::LessonServers;
 use anyhow::Context;
-use parlor_model::private;
+use parlor_os::private;
 use parlor_server::config::Settings;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};

@@ -5,7 +5,6 @@ use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_server::addresses;
 use parlor_server::process::lifecycle::Lifecycle;
-use rustix::process::{Signal, getpid, kill_process};
 use std::ffi::OsString;
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -28,9 +27,9 @@ pub fn attend(listen: Option<SocketAddr>) {
                 look_for_goals(&attempt, url).await;
             }
         }
-        // The lock is held until the process exits. Signalling our own process can't fail.
+        // The lock is held until the process exits.
         std::mem::forget(attendance);
-        let _ = kill_process(getpid(), Signal::TERM);
+        parlor_os::process::terminate_self();
     });
 }
 

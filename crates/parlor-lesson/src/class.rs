@@ -5,7 +5,7 @@ use super::progress::LessonProgress;
 use anyhow::{Context, bail};
 use parlor_console::direct_client;
 use parlor_console::output::say;
-use parlor_model::private;
+use parlor_os::private;
 use parlor_server::ids::random_id;
 use serde::{Deserialize, Serialize};
 use std::io::Write;

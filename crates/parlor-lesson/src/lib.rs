@@ -78,6 +78,7 @@ enum LessonAction {
 }
 
 pub async fn run(config: &Config, args: LessonArgs) -> anyhow::Result<ExitStatus> {
+    parlor_os::UnixFeature::Lessons.require()?;
     let home = attempt::home(&config.settings)?;
     match (args.action, args.lesson) {
         (None, None) => check::list(&home)?,

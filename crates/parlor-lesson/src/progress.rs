@@ -1,7 +1,7 @@
 //! How far a student has come in a lesson.
 
 use super::course::Lesson;
-use parlor_model::private;
+use parlor_os::private;
 use std::fs;
 use std::path::{Path, PathBuf};
 

@@ -9,11 +9,12 @@ use super::text;
 use anyhow::{Context, bail};
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
+use parlor_os::StopRequest;
+use parlor_os::signals::StopListener;
 use parlor_server::config::Config;
 use std::io::IsTerminal;
 use std::path::Path;
 use std::time::Duration;
-use tokio::signal::unix::{SignalKind, signal};
 
 const REPORT_EVERY: Duration = Duration::from_secs(5);
 /// The student's own settings that would make a lesson behave differently.
@@ -114,9 +115,8 @@ async fn run_shell(
     variables: Vec<(&'static str, String)>,
 ) -> anyhow::Result<()> {
     // Cleanup must also run when the window is closed.
-    let mut hangup = signal(SignalKind::hangup())?;
-    let mut terminate = signal(SignalKind::terminate())?;
-    let _interrupt = signal(SignalKind::interrupt())?;
+    let mut ending = StopListener::new(&[StopRequest::HangUp, StopRequest::Terminate])?;
+    let _ignored = StopListener::new(&[StopRequest::Interrupt])?;
 
     let own = std::env::var("SHELL")
         .ok()
@@ -142,8 +142,7 @@ async fn run_shell(
     loop {
         tokio::select! {
             _ = shell.wait() => return Ok(()),
-            _ = hangup.recv() => return Ok(()),
-            _ = terminate.recv() => return Ok(()),
+            () = ending.next() => return Ok(()),
             () = tokio::time::sleep(REPORT_EVERY) => report(attempt, lesson).await,
         }
     }

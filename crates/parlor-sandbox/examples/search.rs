@@ -138,7 +138,7 @@ fn text(roll: &mut Roll) -> String {
                 clippy::cast_sign_loss,
                 reason = "up to 50,000"
             )]
-            let n = VOCABULARY.powf(roll.unit()) as u32;
+            let n = libm::pow(VOCABULARY, roll.unit()) as u32;
             word(n)
         })
         .collect();

@@ -22,13 +22,14 @@ use futures::StreamExt;
 use parlor_console::ExitStatus;
 use parlor_console::render;
 use parlor_model::{Clock, SystemClock};
+use parlor_os::StopRequest;
+use parlor_os::signals::StopListener;
 use parlor_server::flags::ServerArgs;
 use parlor_server::process::lifecycle::Lifecycle;
 use ratatui::DefaultTerminal;
 use std::io::IsTerminal;
 use std::mem::ManuallyDrop;
 use std::time::Duration;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, watch};
 
 /// How often an idle screen is redrawn, since it shows how long ago things happened.
@@ -74,14 +75,15 @@ pub async fn run(args: TopArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let (send_update, updates) = mpsc::channel(UPDATES_MAX);
 
     let lifecycle = Lifecycle::new().context("signal handlers can't be installed")?;
-    let mut hang_up = signal(SignalKind::hangup()).context("signal handlers can't be installed")?;
+    let mut hang_up =
+        StopListener::new(&[StopRequest::HangUp]).context("signal handlers can't be installed")?;
     let mut screen = Screen::open().context("the terminal can't be drawn on")?;
     // All in one task, so that if one of them panics the others end with it.
     tokio::select! {
         () = show(&mut screen.0, board, &set_query, updates) => {}
         () = server.follow(query, send_update) => {}
         () = lifecycle.until_stopped() => {}
-        _ = hang_up.recv() => {}
+        () = hang_up.next() => {}
     }
     Ok(ExitStatus::Success)
 }

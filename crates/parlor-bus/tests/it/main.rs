@@ -4,6 +4,7 @@
 
 mod amqp;
 mod embedded;
+#[cfg(feature = "kafka")]
 mod kafka;
 mod outbox;
 mod proxy;
