@@ -39,7 +39,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 use released::Released;
 use report::Report;
 use setting::Setting;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// What can be measured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -173,10 +173,11 @@ async fn main() -> anyhow::Result<()> {
 
     let program = options.parlor.canonicalize().with_context(|| {
         format!(
-            "there is no '{}': cargo build --release -p parlor",
+            "there is no '{}': cargo build --release --package parlor",
             options.parlor.display()
         )
     })?;
+    warn_of_quick_build(&program)?;
     let released = Released::read(&options.released)?;
     let setting = Setting::new(program, options.rounds)?;
     let mut report = Report::new(&*setting.clock);
@@ -194,6 +195,21 @@ async fn main() -> anyhow::Result<()> {
         "worse than in the last release (if the machine was busy, run them again):\n  {}",
         worse.join("\n  ")
     );
+    Ok(())
+}
+
+/// `make up` leaves its quick build where an optimised one is expected.
+fn warn_of_quick_build(program: &Path) -> anyhow::Result<()> {
+    let version = std::process::Command::new(program)
+        .arg("--version")
+        .output()?;
+    if String::from_utf8_lossy(&version.stdout).contains("quick build") {
+        eprintln!(
+            "warning: '{}' is the quick build of `make up`, whose figures say little: `make bench` builds and \
+             measures the optimised one, target/dist/parlor",
+            program.display()
+        );
+    }
     Ok(())
 }
 

@@ -53,7 +53,7 @@ impl PlainSearch {
                 .filter(|same| asked.contains(&same[0]));
             let scores = shared.map(|same| {
                 let with = self.rows_with[&same[0]];
-                let rarity = (1.0 + (count - with + 0.5) / (with + 0.5)).ln();
+                let rarity = libm::log(1.0 + (count - with + 0.5) / (with + 0.5));
                 rarity * same.len() as f64 / (same.len() as f64 + damping)
             });
             scores.sum::<f64>()

@@ -60,6 +60,9 @@ pub(crate) struct UpArgs {
     /// In a world with bots: how many to start. Default: as in the world file
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     pub(crate) bots: Option<u32>,
+    /// Open the page in the browser
+    #[arg(long, conflicts_with = "split")]
+    pub(crate) open: bool,
     /// Print no lines, only the banner
     #[arg(long, short)]
     pub(crate) quiet: bool,

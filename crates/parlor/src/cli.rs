@@ -9,7 +9,8 @@ use std::path::PathBuf;
 #[derive(Debug, Parser)]
 #[command(
     name = "parlor",
-    version,
+    bin_name = "parlor",
+    version = crate::version::text(),
     about = "A server for worlds of AI characters",
     after_help = "Start here:\n  parlor up                       Friends talk, nothing to install, no key\n  parlor play friends --seed 7    one conversation on the terminal, the same every time\n  parlor new teahouse             write a world of your own"
 )]
@@ -51,6 +52,9 @@ pub(crate) enum Command {
         /// Print problems as JSON
         #[arg(long)]
         json: bool,
+        /// Print the solution and the flaws of a mystery even if its file hides it
+        #[arg(long)]
+        solution: bool,
     },
     /// Print a JSON Schema for editors
     #[command(after_help = "Example:\n  parlor schema world > world.schema.json")]
@@ -67,18 +71,15 @@ pub(crate) enum Command {
     },
     /// Write a small world to start from
     #[command(
-        after_help = "Examples:\n  parlor new teahouse && parlor up teahouse.toml\n  parlor new Marla --chat && parlor up marla.toml --llm ollama:llama3.2"
+        after_help = "Examples:\n  parlor new teahouse && parlor up teahouse.toml\n  parlor new Marla --chat && parlor up marla.toml --llm ollama:llama3.2\n  parlor new inn --cards ada.png bo.png cleo.json\n  parlor new sitcom --copy friends\n  parlor new --from \"three lighthouse keepers, one of whom is lying\" --mystery --llm ollama:llama3.2"
     )]
-    New {
-        /// Name of the world; the file is NAME.toml
-        name: String,
-        /// Write a chat world with one character, instead of two who talk to each other
-        #[arg(long)]
-        chat: bool,
-        /// Replace the file if it exists
-        #[arg(long)]
-        force: bool,
-    },
+    New(crate::commands::new::NewArgs),
+    /// Show, continue, redo or lock the parts of a world that `parlor new --from` has drafted
+    #[command(
+        subcommand,
+        after_help = "Examples:\n  parlor draft show keepers\n  parlor draft lock keepers person-1\n  parlor draft redo keepers all --llm ollama:llama3.2"
+    )]
+    Draft(crate::commands::draft::DraftCommand),
     /// Follow what happens on a running server
     #[command(
         after_help = "Examples:\n  parlor watch\n  parlor watch --world friends --format jsonl | jq .text"

@@ -6,7 +6,7 @@ const GROUPS: [(&str, &str); 7] = [
     ("Start", "up play new check watch top"),
     (
         "Build worlds and characters",
-        "card world dialect prompt schema",
+        "draft card world dialect prompt schema",
     ),
     (
         "Let people and programs in",

@@ -6,9 +6,11 @@ mod cli;
 mod commands;
 mod help;
 mod known_world;
+mod own_window;
 mod running_worlds;
 mod short_id;
 mod spelling;
+mod version;
 
 use clap::CommandFactory;
 use cli::{Cli, Command};
@@ -16,6 +18,7 @@ use parlor_console::ExitStatus;
 use parlor_server::config::Config;
 use parlor_server::flags::{ServerArgs, SettingsArgs};
 use parlor_server::{addresses, telemetry};
+use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;
 use telemetry::log_file::LogFile;
@@ -27,12 +30,38 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const BROKEN_PIPE: u8 = 128 + 13;
 
 fn main() -> ExitCode {
-    let cli = spelling::command_line();
+    parlor_os::process::run_main(|| {
+        let words = parlor_os::process::arguments();
+        if !parlor_os::terminal::has_own_window() {
+            return run_command_line(words);
+        }
+
+        let words = own_window::command_line(words);
+        let is_server = words.iter().any(|word| word == "up");
+        let ended = std::panic::catch_unwind(|| run_command_line(words));
+        if is_server && !ended.as_ref().is_ok_and(|code| *code == ExitCode::SUCCESS) {
+            own_window::wait_for_reader();
+        }
+        ended.unwrap_or_else(|panic| std::panic::resume_unwind(panic))
+    })
+}
+
+fn run_command_line(words: Vec<OsString>) -> ExitCode {
+    let cli = match spelling::read(words) {
+        Ok(cli) => cli,
+        // Help and the version arrive here too.
+        Err(error) => {
+            // The reader of the output may be gone.
+            let _ = error.print();
+            return ExitCode::from(if error.use_stderr() { 2 } else { 0 });
+        }
+    };
+
     // Every HTTP client in this process needs the TLS provider, even one that doesn't use TLS.
     parlor_dialect::llm::install_tls();
     // Threads inherit the niceness of the thread that starts them.
     if let Command::Run(args) = &cli.command
-        && let Err(error) = rustix::process::nice(args.nice)
+        && let Err(error) = parlor_os::process::lower_priority(args.nice)
     {
         eprintln!("parlor: can't lower the priority, continuing anyway: {error}");
     }
@@ -73,6 +102,7 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
             let config = server_config(flags, false)?;
             parlor_lesson::attend(Some(config.settings.listen));
             let result = if args.split {
+                version::note_quick_build();
                 commands::up::split::run(&config, flags, args).await
             } else {
                 commands::up::run(&config, args).await
@@ -91,7 +121,11 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Backup { file } => commands::backup::backup(&config()?, &file).await,
         Command::Bonds(args) => commands::bonds::run(&config()?, args).await,
         Command::Card(command) => commands::card::run(&config()?, command).await,
-        Command::Check { worlds, json } => commands::check::run(&worlds, json),
+        Command::Check {
+            worlds,
+            json,
+            solution,
+        } => commands::check::run(&worlds, json, solution),
         Command::Completions { shell } => commands::plain::completions(shell, Cli::command()),
         Command::Config { json } => commands::config::run(&config()?, json),
         Command::DeadLetters(which) => commands::dead_letters::run(&config()?, which).await,
@@ -107,9 +141,16 @@ async fn run(cli: Cli) -> anyhow::Result<ExitStatus> {
         Command::Key(command) => commands::key::run(&config()?, command).await,
         Command::Knows(args) => commands::knows::run(&config()?, args).await,
         Command::Lesson(args) => parlor_lesson::run(&config()?, args).await,
-        Command::Load(args) => commands::load::run(&args, &url_of(&args.server)).await,
+        Command::Load(args) => {
+            version::note_quick_build();
+            commands::load::run(&args, &url_of(&args.server)).await
+        }
         Command::Migrate(args) => commands::migrate::run(&config()?, args).await,
-        Command::New { name, chat, force } => commands::plain::new(&name, chat, force),
+        Command::New(args) if args.draft.from.is_some() => {
+            commands::draft::begin(&config()?, args.name.as_deref(), &args.draft, args.force).await
+        }
+        Command::New(args) => commands::new::run(&args),
+        Command::Draft(command) => commands::draft::run(&config()?, command).await,
         Command::Openapi { worlds } => commands::plain::openapi(&worlds),
         Command::Play(args) => commands::play::run(&config()?, args).await,
         Command::Prompt(args) => commands::prompt::run(&config()?, args).await,

@@ -29,6 +29,9 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
         {
             bail!(month.archive_notice(format_args!("conversation {id}")));
         }
+        if found.is_empty() {
+            refuse_talk(store, id).await?;
+        }
     } else if could_be_id(text) {
         let mut after = None;
         for _ in 0..SEARCHED_MAX / READ_AT_ONCE as usize {
@@ -47,6 +50,25 @@ pub(crate) async fn conversation(store: &dyn Store, text: &str) -> anyhow::Resul
         }
     }
     single_match(text, found)
+}
+
+/// Fails if the id is that of a person's chat or room, and says where to find what the commands show of conversations.
+async fn refuse_talk(store: &dyn Store, id: ConversationId) -> anyhow::Result<()> {
+    const PROMPT: &str = "and opens the prompt behind an answer under 'More' at that line";
+    if store.session(id).await?.is_some() {
+        bail!(
+            "{id} is a person's chat, and this command reads only conversations among characters. On the page, its \
+             owner downloads it from the talk's menu (GET /me/sessions/{id}/export), {PROMPT} \
+             (GET /me/sessions/{id}/messages/LINE/prompt)"
+        );
+    }
+    if store.room(id).await?.is_some() {
+        bail!(
+            "{id} is a room with people, and this command reads only conversations among characters. On the page, each \
+             member downloads it with their data (GET /me/export), {PROMPT} (GET /me/rooms/{id}/messages/LINE/prompt)"
+        );
+    }
+    Ok(())
 }
 
 pub(crate) fn has_prefix(id: ConversationId, text: &str) -> bool {

@@ -13,12 +13,8 @@ use std::ffi::OsString;
 /// The maximum number of words that are rewritten in one command line.
 const CHANGES_MAX: usize = 8;
 
-/// Parses this process's command line, and exits if it is invalid.
-pub(crate) fn command_line() -> Cli {
-    read(std::env::args_os().collect()).unwrap_or_else(|error| error.exit())
-}
-
-fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
+/// Parses a command line, including the name of the program.
+pub(crate) fn read(mut words: Vec<OsString>) -> Result<Cli, clap::Error> {
     let mut changes = 0;
     loop {
         let matches = help::grouped(Cli::command()).try_get_matches_from(&words);

@@ -13,6 +13,7 @@ use parlor_gateway::auth::{PASSWORD_CHARS_MAX, Passwords, objection};
 use parlor_model::account::{Account, AccountRole, NAME_RULE, Username, is_person_name};
 use parlor_model::name::is_hidden;
 use parlor_model::{AccountId, Clock, SystemClock};
+use parlor_os::terminal::HiddenInput;
 use parlor_ports::accounts::{ACCOUNTS_MAX, CreateResult};
 use parlor_ports::cache::Cache;
 use parlor_ports::invitations;
@@ -20,9 +21,8 @@ use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::ids::random_id;
 use parlor_server::process::resolve;
-use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
 use serde_json::{Value, json};
-use std::io::{BufRead, IsTerminal, Read, Stdin};
+use std::io::{BufRead, IsTerminal, Read};
 
 /// The maximum number of bytes that are read from standard input for a password.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
@@ -181,41 +181,23 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
         eprint!("password of {username}: ");
     }
     let echo = is_interactive
-        .then(|| HiddenInput::off(&stdin))
-        .transpose()?;
+        .then(HiddenInput::new)
+        .transpose()
+        .context("the terminal shows what is typed: pass the password through a pipe")?;
 
     let mut line = String::new();
     let mut input = stdin.lock().take(PASSWORD_READ_MAX);
     let read = input.read_line(&mut line);
     drop(echo);
+    if is_interactive {
+        eprintln!();
+    }
     read.context("the password can't be read from standard input")?;
 
     let password = line.trim_end_matches(['\n', '\r']);
     match objection(password, username.as_str()) {
         Some(why) => bail!("{why} (it is read from standard input)"),
         None => Ok(password.to_owned()),
-    }
-}
-
-/// Turns off the terminal's echo until dropped.
-struct HiddenInput(Termios);
-
-impl HiddenInput {
-    fn off(stdin: &Stdin) -> anyhow::Result<Self> {
-        let shown = tcgetattr(stdin).context("the terminal's settings can't be read")?;
-        let mut hidden = shown.clone();
-        hidden.local_modes.remove(LocalModes::ECHO);
-        tcsetattr(stdin, OptionalActions::Flush, &hidden)
-            .context("the terminal shows what is typed: pass the password through a pipe")?;
-        Ok(Self(shown))
-    }
-}
-
-impl Drop for HiddenInput {
-    fn drop(&mut self) {
-        // There is nowhere to report a failure.
-        let _ = tcsetattr(std::io::stdin(), OptionalActions::Flush, &self.0);
-        eprintln!();
     }
 }
 

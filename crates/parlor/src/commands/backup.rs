@@ -12,12 +12,13 @@ use super::open_store;
 use anyhow::{Context, anyhow, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::{say, unwritable};
-use parlor_model::private;
 use parlor_model::{SystemClock, World};
+use parlor_os::private;
 use parlor_ports::store::Store;
 use parlor_server::config::{Config, redact};
 use parlor_server::process::{resolve, wiring};
 use parlor_server::worlds;
+use parlor_server::worlds::own::{OWN_WORLDS_DIR, OwnWorlds};
 use parlor_store_sqlite::{Location, SqliteOptions};
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -70,6 +71,13 @@ pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitS
          that signs tokens (usually {}), without which people's tokens must be renewed",
         key.display()
     );
+    let own_worlds = config.settings.data_dir.join(OWN_WORLDS_DIR);
+    if own_worlds.is_dir() {
+        eprintln!(
+            "note: the worlds that were made on the page are files too: back up {}",
+            own_worlds.display()
+        );
+    }
     Ok(ExitStatus::Success)
 }
 
@@ -122,8 +130,10 @@ pub(crate) async fn restore(config: &Config, args: RestoreArgs) -> anyhow::Resul
     let store = open_store(config).await?;
     if args.worlds.is_empty() {
         for name in store.worlds().await? {
-            let loaded =
-                worlds::load(&format!("{name}.toml")).or_else(|_| worlds::load(name.as_str()));
+            let own = OwnWorlds::in_data_dir(&config.settings.data_dir).file_of(&name);
+            let loaded = worlds::load(&format!("{name}.toml"))
+                .or_else(|_| worlds::load(&own.to_string_lossy()))
+                .or_else(|_| worlds::load(name.as_str()));
             worlds.extend(loaded.ok().filter(|world| world.name == name));
         }
     }
@@ -177,7 +187,10 @@ impl ScratchFile {
 
     /// Writes the file to disk, and keeps it under its final name.
     pub(super) fn rename_to(self, path: &Path) -> anyhow::Result<()> {
-        let renamed = File::open(&self.0)
+        // Windows syncs only a file that is open for writing.
+        let renamed = File::options()
+            .write(true)
+            .open(&self.0)
             .and_then(|file| file.sync_all())
             .and_then(|()| fs::rename(&self.0, path));
         renamed.with_context(|| unwritable(path))

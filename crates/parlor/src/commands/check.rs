@@ -4,28 +4,35 @@ use super::card::printable_note;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plural;
+use parlor_model::World;
 use parlor_server::process::models;
 use parlor_server::worlds;
+use parlor_server::worlds::review::PlotReview;
 
 /// Checks each file and reports all its problems. Settings that are merely unwise only cause a warning.
-pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
+pub(crate) fn run(names: &[String], json: bool, solution: bool) -> anyhow::Result<ExitStatus> {
     let mut all = Vec::new();
     for name in names {
+        let mut proof = Vec::new();
         let problems = if parlor_studies::is_experiment(name) {
             parlor_studies::problems(name)?
         } else {
-            let checked = worlds::checked(name)?;
-            if let Ok(world) = &checked {
-                let endless = models::endless(world).map(str::to_owned);
-                for warning in endless.into_iter().chain(world.remarks()) {
-                    eprintln!("{name}: warning: {}", printable_note(&warning));
+            match worlds::reviewed(name)? {
+                Ok((world, mut review)) => {
+                    if world.plot.hides_solution() && !solution {
+                        review.hide_solution("--solution prints the details, which give it away");
+                    }
+                    print_remarks(name, &world, &review);
+                    proof = proof_lines(name, &review);
+                    review.flaws
                 }
+                Err(problems) => problems.0,
             }
-            checked.err().map_or_else(Vec::new, |problems| problems.0)
         };
 
         if problems.is_empty() && !json {
             say(&format!("{name}: good"))?;
+            proof.iter().try_for_each(|line| say(line))?;
         }
         all.extend(problems);
     }
@@ -41,4 +48,32 @@ pub(crate) fn run(names: &[String], json: bool) -> anyhow::Result<ExitStatus> {
         }
     }
     Ok(ExitStatus::success_if(all.is_empty()))
+}
+
+fn print_remarks(name: &str, world: &World, review: &PlotReview) {
+    for warning in models::warnings(world).iter().chain(&review.warnings) {
+        eprintln!("{name}: warning: {}", printable_note(warning));
+    }
+    for note in &review.notes {
+        eprintln!("{name}: note: {note}");
+    }
+}
+
+/// Says that a mystery can be solved, and how.
+fn proof_lines(name: &str, review: &PlotReview) -> Vec<String> {
+    let Some(proved) = &review.proved else {
+        return Vec::new();
+    };
+
+    let mut lines = vec![format!("{name}: {proved}")];
+    for (number, step) in (1..).zip(&review.solution) {
+        let mut parts = step.lines();
+        lines.extend(
+            parts
+                .next()
+                .map(|made| format!("{number:>4}. {}", printable_note(made))),
+        );
+        lines.extend(parts.map(|note| format!("        {}", printable_note(note))));
+    }
+    lines
 }

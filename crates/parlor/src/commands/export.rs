@@ -62,7 +62,10 @@ pub(crate) async fn run(config: &Config, args: ExportArgs) -> anyhow::Result<Exi
             let world = known_world::find(&*store, world).await?.name;
             let has_gaps = report_gaps(&*store, &world).await?;
             if write_world(&*store, &world, &args, &mut out).await? == 0 && !has_gaps {
-                eprintln!("nothing has been said in {world} yet: the export is empty");
+                eprintln!(
+                    "the characters of {world} have said nothing among themselves yet: the export is empty. \
+                     People's chats are not part of it: each is downloaded from the talk's menu on the page"
+                );
             }
         }
         (None, None) => bail!("say what to export: a conversation's id, or --world NAME"),

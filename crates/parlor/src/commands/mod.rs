@@ -10,6 +10,7 @@ pub(crate) mod config;
 pub(crate) mod dead_letters;
 pub(crate) mod dialect;
 pub(crate) mod doctor;
+pub(crate) mod draft;
 pub(crate) mod export;
 pub(crate) mod fault;
 pub(crate) mod forecast;
@@ -18,6 +19,7 @@ pub(crate) mod key;
 pub(crate) mod knows;
 pub(crate) mod load;
 pub(crate) mod migrate;
+pub(crate) mod new;
 pub(crate) mod plain;
 pub(crate) mod play;
 pub(crate) mod prompt;
@@ -37,6 +39,7 @@ pub(crate) mod world;
 
 use anyhow::Context;
 use parlor_console::direct_client;
+use parlor_model::Slug;
 use parlor_model::account::{Account, Username};
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
@@ -59,4 +62,12 @@ async fn named_account(store: &dyn Store, username: &str) -> anyhow::Result<Acco
     let found = store.account_named(&username).await?;
     let (account, _) = found.with_context(|| format!("there is no account '{username}'"))?;
     Ok(account)
+}
+
+/// The slug of a new world with this name.
+fn slug_of(name: &str) -> anyhow::Result<Slug> {
+    Slug::new(name).or_else(|error| {
+        let derived = Slug::of_name(name).and_then(|_| Slug::candidates(name).next());
+        Ok(derived.ok_or(error)?)
+    })
 }

@@ -5,19 +5,19 @@ mod time_lapse;
 
 use crate::args::{PlayArgs, TranscriptFormat};
 use anyhow::{Context, bail};
-use chrono::DateTime;
 use fresh::FirstLines;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_engine::opening::OpeningRequest;
-use parlor_model::{Character, ManualClock, MoveState, World};
-use parlor_ports::store::{Change, Happening, Store, StoreAdmin};
+use parlor_model::{Character, MoveState, World};
+use parlor_ports::store::{Change, Happening};
 use parlor_server::config::Config;
 use parlor_server::early_end::EarlyEnd;
+pub(super) use parlor_server::process::steps::simulated_store;
 use parlor_server::process::{models, recording, wiring};
 use parlor_server::worlds;
-use parlor_store_sqlite::{SqliteOptions, SqliteStore};
+use parlor_store_sqlite::SqliteOptions;
 use parlor_workers::StepRunner;
 use parlor_workers::play::{play, play_travel};
 use std::path::Path;
@@ -142,15 +142,4 @@ fn character(world: &World, name: Option<&str>) -> anyhow::Result<Option<Arc<Cha
         format!("there is no character '{name}' in '{world}'; its cast: {cast}")
     })?;
     Ok(Some(found.clone()))
-}
-
-/// Creates a store, and a clock that is set to the fixed moment at which every play begins.
-pub(super) async fn simulated_store(
-    options: SqliteOptions,
-) -> anyhow::Result<(Arc<dyn Store>, Arc<ManualClock>)> {
-    let start = DateTime::from_timestamp(946_684_800, 0).unwrap_or_default();
-    let clock = Arc::new(ManualClock::new(start));
-    let store = SqliteStore::open(options, clock.clone()).await?;
-    store.migrate().await?;
-    Ok((Arc::new(store), clock))
 }

@@ -48,7 +48,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
 
     if role == RoleName::Place
         && !config.is_set("listen")
-        && let Some(place) = only_place(&parts.worlds, &args.names)
+        && let Some(place) = only_place(&parts.worlds(), &args.names)
         && let Some(own) = wiring::bind_place(place, listen.ip())
     {
         listener = own;
@@ -61,7 +61,7 @@ pub(crate) async fn run(config: &Config, mut args: RunArgs) -> anyhow::Result<Ex
     ))?;
     // A supervisor prints these notices in its own banner.
     if !args.until_stdin_closes {
-        let warning = strangers::warning(&parts.worlds, config);
+        let warning = strangers::warning(&parts.worlds(), config);
         for notice in parts.settings.chain_notice().into_iter().chain(warning) {
             say(&notice)?;
         }

@@ -46,6 +46,7 @@ pub(crate) fn run(
     flags: &SettingsArgs,
     args: &ServiceArgs,
 ) -> anyhow::Result<ExitStatus> {
+    parlor_os::UnixFeature::Service.require()?;
     worlds::load_all(&args.worlds)?;
     let start = start_of(config, flags, args)?;
 
@@ -117,8 +118,7 @@ fn start_of(
 
     let variable = |(key, value): (&str, String)| (format!("PARLOR_{}", key.to_uppercase()), value);
     Ok(ServiceStart {
-        user: std::env::var("USER")
-            .unwrap_or_else(|_| rustix::process::getuid().as_raw().to_string()),
+        user: parlor_os::process::user_name(),
         directory,
         command,
         variables: variables.into_iter().map(variable).collect(),

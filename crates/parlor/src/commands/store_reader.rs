@@ -2,7 +2,8 @@
 //! earlier version of Parlor could not open it afterwards.
 
 use anyhow::{Context, bail};
-use parlor_model::{SystemClock, private};
+use parlor_model::SystemClock;
+use parlor_os::private;
 use parlor_ports::store::Store;
 use parlor_server::config::{Config, Settings};
 use parlor_server::process::resolve;
@@ -53,7 +54,10 @@ pub(super) async fn open(config: &Config, access: StoreAccess) -> anyhow::Result
     let Some(Location::File(path)) =
         resolve::sqlite(&config.settings)?.map(|options| options.location)
     else {
-        bail!("the store is from an earlier version of Parlor: {remedy}");
+        bail!(
+            "the store is from an earlier version of Parlor ({}): {remedy}",
+            parlor_ports::data_format::too_old()
+        );
     };
     let copy = upgraded_copy(&config.settings, path).await;
     copy.with_context(|| {

@@ -12,7 +12,12 @@ pub(crate) fn command(dir: &Path) -> Command {
     println!("the same dice again: PARLOR_TEST_SEED={seed}");
     let mut command = Command::new(env!("CARGO_BIN_EXE_parlor"));
     command.current_dir(dir).env_clear();
-    command.env("HOME", dir).env("PARLOR_SEED", seed);
+    command.env("HOME", dir).env("LOCALAPPDATA", dir);
+    command.env("PARLOR_SEED", seed);
+    // On Windows, a program needs these for sockets and temporary files.
+    for name in ["SYSTEMROOT", "TMP"] {
+        command.envs(std::env::var_os(name).map(|value| (name, value)));
+    }
     command
 }
 
@@ -138,13 +143,81 @@ name = "Bo"
 }
 
 #[test]
+fn the_version_names_the_data_format() {
+    let said = text(&parlor(dir().path(), &["--version"]).stdout);
+    let version = env!("CARGO_PKG_VERSION");
+    let format = parlor_ports::data_format::DATA_FORMAT;
+    assert_eq!(said, format!("parlor {version} (data format {format})\n"));
+}
+
+#[test]
+fn a_world_may_name_its_files_with_backslashes() {
+    let dir = dir();
+    fs::create_dir(dir.path().join("words")).unwrap();
+    let grammar = r#"{"origin": ["Tea?"]}"#;
+    fs::write(dir.path().join("words/tea.json"), grammar).unwrap();
+    let check = |file: &str| {
+        let world = format!(
+            "[world]\r\nname = 'w'\r\n[dialects.d]\r\nkind = 'grammar'\r\nfile = {file}\r\n\
+             [[characters]]\r\nname = 'A'\r\n[[characters]]\r\nname = 'B'\r\n"
+        );
+        fs::write(dir.path().join("w.toml"), world).unwrap();
+        let output = parlor(dir.path(), &["check", "w.toml"]);
+        let said = text(&output.stdout) + &text(&output.stderr);
+        (output.status.success(), said)
+    };
+
+    for file in [r"'words\tea.json'", r"'.\words\tea.json'"] {
+        let (is_good, said) = check(file);
+        assert!(is_good, "{file}: {said}");
+    }
+    for file in [r#""words\tea.json""#, r#"".\words\\tea.json""#] {
+        let (is_good, said) = check(file);
+        assert!(!is_good && said.contains("single quotes"), "{file}: {said}");
+    }
+}
+
+#[test]
+fn a_windows_path_in_a_utf_16_env_file_keeps_its_backslashes() {
+    let dir = dir();
+    let settings = "\u{feff}PARLOR_DATA_DIR=C:\\new\\Ann Lee\r\n";
+    let utf_16: Vec<u8> = settings.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    fs::write(dir.path().join(".env"), utf_16).unwrap();
+    let said = text(&parlor(dir.path(), &["config", "--json"]).stdout);
+    assert!(said.contains(r"\new") && said.contains("Ann Lee"), "{said}");
+}
+
+#[test]
+fn a_windows_path_in_double_quotes_is_refused_with_a_remedy() {
+    let dir = dir();
+    for path in [r"C:\Users\ann", r"C:\temp"] {
+        fs::write(
+            dir.path().join("parlor.toml"),
+            format!("data_dir = \"{path}\""),
+        )
+        .unwrap();
+        let said = text(&parlor(dir.path(), &["config"]).stderr);
+        assert!(said.contains("single quotes"), "{path}: {said}");
+    }
+}
+
+#[test]
 fn a_world_cannot_read_files_outside_its_directory() {
     let dir = dir();
     let inside = dir.path().join("worlds");
     fs::create_dir(&inside).unwrap();
     fs::write(dir.path().join("secret.json"), "{}").unwrap();
+    // On Windows, only an administrator can make a link.
+    #[cfg(unix)]
     std::os::unix::fs::symlink(dir.path().join("secret.json"), inside.join("link.json")).unwrap();
-    for file in ["../secret.json", "/etc/passwd", "link.json"] {
+    let link = cfg!(unix).then_some("link.json");
+    let paths = [
+        "../secret.json",
+        r"..\\secret.json",
+        "/etc/passwd",
+        r"C:\\secret.json",
+    ];
+    for file in paths.into_iter().chain(link) {
         let world = format!(
             "[world]\nname = \"w\"\n[dialects.d]\nkind = \"grammar\"\nfile = \"{file}\"\n[[characters]]\nname = \"A\"\n[[characters]]\nname = \"B\"\n"
         );
@@ -215,6 +288,33 @@ fn settings_say_where_they_come_from_and_flags_win() {
     assert_eq!(row("seed")["from"], "flag");
     assert_eq!(row("cache")["from"], "default");
     assert_eq!(row("llm key")["value"], "set");
+}
+
+#[test]
+fn a_settings_file_is_read_in_any_encoding_and_its_mistakes_have_a_line_and_a_remedy() {
+    let dir = dir();
+    let marked = |file: &str| format!("\u{feff}{file}");
+    let utf_16 = |file: &str| -> Vec<u8> {
+        let file = marked(file);
+        file.encode_utf16().flat_map(u16::to_le_bytes).collect()
+    };
+    let config = |bytes: Vec<u8>| {
+        fs::write(dir.path().join("parlor.toml"), bytes).unwrap();
+        parlor(dir.path(), &["config"])
+    };
+
+    let good = "[limits]\r\nmessage_bytes = 4321\r\n";
+    for bytes in [marked(good).into_bytes(), utf_16(good)] {
+        let output = config(bytes);
+        assert!(output.status.success(), "{}", text(&output.stderr));
+        assert!(text(&output.stdout).contains("4321"));
+    }
+
+    let output = config(utf_16("[limits]\r\nmessage_bytes = \"4321\"\r\n"));
+    let said = text(&output.stderr);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(said.contains("parlor.toml:2:17: "), "{said}");
+    assert!(said.contains("write 4321 without quotes"), "{said}");
 }
 
 #[test]
@@ -507,5 +607,5 @@ fn commands_report_a_missing_world_id_or_file_and_fail() {
 
     let silent = parlor(dir.path(), &["export", "--world", "friends"]);
     assert!(silent.status.success() && silent.stdout.is_empty());
-    assert!(text(&silent.stderr).contains("nothing has been said in friends yet"));
+    assert!(text(&silent.stderr).contains("the characters of friends have said nothing"));
 }

@@ -4,9 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// What each crate may depend on besides `model`, for building and for its tests alike. Names lack their `parlor-`.
+/// What each crate may depend on besides `model` and `os`, for building and for its tests alike. Names lack their `parlor-`.
 const ALLOWED: &[(&str, &str)] = &[
     ("model", ""),
+    ("os", ""),
     ("macros", ""),
     ("engine", ""),
     ("ports", "macros"),
@@ -19,6 +20,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("store-sqlite", "ports store-sql store-memory"),
     ("store-postgres", "ports store-sql"),
     ("dialect", "ports telemetry import"),
+    ("drafting", "engine ports dialect"),
     ("experiments", "engine import"),
     ("testkit", "ports import"),
     ("workers", "engine ports telemetry"),
@@ -27,7 +29,7 @@ const ALLOWED: &[(&str, &str)] = &[
     ("console", "ports"),
     (
         "server",
-        "engine ports telemetry import bus cache store-sqlite store-postgres dialect workers talks gateway console",
+        "engine ports telemetry import bus cache store-sqlite store-postgres dialect drafting workers talks gateway console",
     ),
     ("top", "console server"),
     ("lesson", "console server ports store-postgres gateway"),
@@ -61,7 +63,7 @@ fn crates_have_only_the_allowed_dependencies() {
             wrong.push(format!("{name} is not in the list of crates"));
             continue;
         };
-        let allowed: Vec<_> = allowed.split(' ').chain(["model"]).collect();
+        let allowed: Vec<_> = allowed.split(' ').chain(["model", "os"]).collect();
         wrong.extend(
             dependencies
                 .iter()

@@ -8,14 +8,15 @@ use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use parlor_console::output::{unreadable, unwritable};
 use parlor_model::Slug;
-use parlor_model::private;
+use parlor_os::files::DirectoryLock;
+use parlor_os::private;
 use parlor_ports::archive::{HistoryFilter, HistoryItem, HistoryKind, Month};
 use parlor_ports::store::Store;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use std::fmt;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{BufRead, BufReader, BufWriter, Lines, Write};
 use std::path::{Path, PathBuf};
 use uuid::Uuid;
@@ -58,7 +59,7 @@ pub(super) struct ArchiveWriter {
     part: ScratchFile,
     path: PathBuf,
     /// The directory, which is locked so that no other run uses the same file names.
-    dir: File,
+    dir: DirectoryLock,
     lines: u64,
 }
 
@@ -77,14 +78,13 @@ impl ArchiveWriter {
             messages: None,
         };
 
-        let locked = File::open(dir).with_context(|| unreadable(dir))?;
-        // Some network file systems have no locks.
-        let is_locked_by_other = matches!(locked.try_lock(), Err(fs::TryLockError::WouldBlock));
-        ensure!(
-            !is_locked_by_other,
-            "another `parlor archive` is writing to '{}': wait for it",
-            dir.display()
-        );
+        let locked = DirectoryLock::take(dir).with_context(|| unreadable(dir))?;
+        let locked = locked.with_context(|| {
+            format!(
+                "another `parlor archive` is writing to '{}': wait for it",
+                dir.display()
+            )
+        })?;
 
         let path = free_name(dir, month)?;
         let part = ScratchFile::create(path.with_extension("gz.part"))?;
@@ -125,7 +125,7 @@ impl ArchiveWriter {
         );
 
         self.part.rename_to(&self.path)?;
-        self.dir.sync_all()?;
+        self.dir.sync()?;
         Ok(self.path)
     }
 }

@@ -91,7 +91,8 @@ fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
     let context = || unwritable(path);
     let name = path.file_name().with_context(context)?.to_string_lossy();
     let part = path.with_file_name(format!(".{name}.{}.part", std::process::id()));
-    let written = std::fs::File::create_new(&part)
+    let written = parlor_os::files::check_name(path)
+        .and_then(|()| std::fs::File::create_new(&part))
         .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
         .and_then(|()| std::fs::rename(&part, path));
     if let Err(error) = written {

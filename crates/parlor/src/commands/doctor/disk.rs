@@ -1,10 +1,10 @@
 //! Checks that an SQLite store is intact, writable, and has room to grow.
 
 use super::Finding;
+use parlor_os::files;
 use parlor_server::config::Settings;
 use parlor_server::process::resolve;
 use parlor_store_sqlite::{Location, damage_in, is_in_use};
-use rustix::fs::{Access, access, statvfs};
 use std::path::PathBuf;
 
 /// The free space that a store needs: its log alone grows to about this size.
@@ -58,11 +58,10 @@ pub(super) fn finding(settings: &Settings) -> Option<Finding> {
     let database = database(settings)?;
     let dir = database.ancestors().skip(1).find(|dir| dir.exists())?;
     let name = dir.display();
-    let disk = statvfs(dir).ok()?;
-    let free = disk.f_bavail.saturating_mul(disk.f_frsize) / 1_000_000;
+    let free = files::free_bytes(dir).ok()? / 1_000_000;
     let detail = format!("{free} MB are free at {name}");
 
-    Some(if let Err(error) = access(dir, Access::WRITE_OK) {
+    Some(if let Err(error) = files::check_writable(dir) {
         Finding::bad(
             "disk",
             format!("{name} can't be written: {error}"),

@@ -12,11 +12,10 @@ use parlor_console::render::Terminal;
 use parlor_dialect::llm::ProviderKeys;
 use parlor_gateway::auth::SignUp;
 use parlor_model::World;
-use parlor_ports::bundled_worlds::BundledWorlds;
+use parlor_server::addresses;
 use parlor_server::config::{Config, redact};
 use parlor_server::process::lifecycle::Lifecycle;
 use parlor_server::process::models;
-use parlor_server::process::opening::WorldOpener;
 use parlor_server::process::own_life;
 use parlor_server::process::server::Server;
 use parlor_server::process::strangers;
@@ -25,7 +24,6 @@ use parlor_server::process::workers::Starts;
 use parlor_server::telemetry::traces;
 use parlor_workers::retention::describe_in_force;
 use std::net::SocketAddr;
-use std::sync::Arc;
 
 /// Runs until stopped.
 pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitStatus> {
@@ -48,13 +46,11 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
     let starts = Starts::of(!args.no_start, args.keep_going);
     let from = server.parts.store.latest_change().await?;
     let roles = server.prepare_all_roles(address, args.bots, starts).await?;
-    let mut bundled: Option<Arc<dyn BundledWorlds>> = None;
 
     // A recording covers only one world, so no others may be opened while recording.
-    if args.record.is_none() {
-        let opener = WorldOpener::new(&server, roles.clone());
+    let opener = args.record.is_none().then(|| roles.opener(&server));
+    if let Some(opener) = &opener {
         opener.reopen().await;
-        bundled = Some(Arc::new(opener));
     }
 
     let kept = describe_retention(&server.parts).await;
@@ -64,9 +60,22 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         server.lifecycle.helper(printing);
     }
 
-    server.start_all_roles(listener, &roles, bundled)?;
+    server.start_all_roles(listener, &roles, opener).await?;
+    if args.open {
+        open_page(address);
+    }
     server.finish().await?;
     Ok(ExitStatus::Success)
+}
+
+/// Opens the page in the browser. The server goes on even if that fails.
+fn open_page(address: SocketAddr) {
+    let url = addresses::url_of(address);
+    tokio::task::spawn_blocking(move || {
+        if let Err(error) = parlor_os::process::open_in_browser(&url) {
+            tracing::warn!(%error, "no browser can be started: open {url} yourself");
+        }
+    });
 }
 
 /// Describes the retention in force for the worlds that run. `None` if the store keeps no lines, or doesn't answer.
@@ -132,15 +141,18 @@ fn banner(
         say(&format!("  warning    {warning}"))?;
     }
 
-    let Some(world) = parts.worlds.first() else {
+    let Some(world) = worlds.first() else {
         return say("");
     };
-    let seed = parts.seeds.first().copied().unwrap_or_default();
+    let seed = parts.first_seed();
     say(&format!(
         "  seed       {seed}   (the same dice again: --seed {seed})"
     ))?;
     say(&format!("  next       {}", starts.in_words(world)))?;
     say(&first_request(world, address, parts.settings.sign_up))?;
+    if parlor_os::terminal::has_own_window() {
+        say("  stop       close this window; everything is kept for the next start")?;
+    }
     say("")
 }
 
@@ -148,6 +160,8 @@ fn banner(
 fn first_request(world: &World, address: SocketAddr, sign_up: SignUp) -> String {
     if world.has_chat() && sign_up != SignUp::Open {
         "  sign up    parlor account create NAME".to_owned()
+    } else if !parlor_os::terminal::HAS_UNIX_SHELL {
+        format!("  open       {}", addresses::url_of(address))
     } else if world.has_chat() {
         let person = r#"{"username":"ann","name":"Ann","password":"(8 characters or more)"}"#;
         format!(

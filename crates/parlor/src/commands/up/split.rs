@@ -1,7 +1,7 @@
 //! `parlor up --split`: runs each role as a separate process, and collects their logs in one place.
 //! A role that exits is restarted.
 
-use super::supervisor::{self, RoleProcess};
+use super::supervisor::{self, RoleChange, RoleProcess};
 use crate::args::UpArgs;
 use crate::commands::up::transcript::transcript;
 use anyhow::Context;
@@ -10,7 +10,7 @@ use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
 use parlor_model::world::InboxKind;
-use parlor_model::{Character, Clock, Origin, Place, Slug, World};
+use parlor_model::{Character, Origin, Place, Slug, World};
 use parlor_server::addresses::{USUAL, reached_at};
 use parlor_server::config::{Config, Settings, redact};
 use parlor_server::flags::SettingsArgs;
@@ -27,6 +27,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use tokio::net::TcpSocket;
 use tokio::sync::mpsc;
+use uuid::Uuid;
 
 /// The default ports of the gateway and of the roles that it forwards requests to. Each role has its port, its name,
 /// and the variable that tells others its address.
@@ -51,6 +52,9 @@ pub(crate) fn usual_port(role: &str) -> u16 {
 /// The largest cast in which everybody gets a process, unless `--workers` says otherwise.
 const SEPARATE_CAST_MAX: usize = 32;
 
+/// The flag of the process that acts for the characters of a catalogue.
+const NEWCOMERS: &str = "--newcomers";
+
 /// Runs all roles until stopped.
 pub(crate) async fn run(
     config: &Config,
@@ -65,17 +69,18 @@ pub(crate) async fn run(
     };
     let parts = wiring::assemble(config, kind).await?;
     let settings = &parts.settings;
-    let seed = parts.seeds.first().copied().unwrap_or_default();
+    let seed = parts.first_seed();
+    let worlds = parts.worlds();
 
     let program = std::env::current_exe().context("can't find the path of this program")?;
-    let mut env = environment(settings, flags, &parts.worlds, seed);
+    let mut env = environment(settings, flags, &worlds, seed);
     if config.connected_model().is_some() {
         // The roles read it from the data directory, with its key; the variable would hide both.
         env.retain(|(variable, _)| *variable != "PARLOR_LLM");
     }
 
     let (listen, _reserved) = reserve(settings.listen)?;
-    let mut addresses = RoleAddresses::of(settings, &parts.worlds, listen)?;
+    let mut addresses = RoleAddresses::of(settings, &worlds, listen)?;
     env.append(&mut addresses.env);
 
     let now = parts.clock.now();
@@ -83,20 +88,20 @@ pub(crate) async fn run(
         program,
         env,
         restart: !args.no_restart,
-        worlds: parts.worlds.clone(),
+        planned: Vec::new(),
         requested: settings.listen,
         gateway: listen,
         started: 0,
         taken: addresses.here.iter().map(|(_, at)| at.port()).collect(),
     };
-    let mut plans = RolePlan::all(&args, &parts.worlds);
+    let mut plans = RolePlan::all(&args, &worlds);
     plans.extend(addresses.here.iter().map(|(role, listen)| RolePlan {
         listen: Some(*listen),
         ..RolePlan::of_all(role, &args)
     }));
     let roles: Vec<_> = plans
         .into_iter()
-        .map(|plan| spawner.process(plan, now))
+        .map(|plan| spawner.process(plan, &worlds, now))
         .collect();
 
     let lifecycle = Lifecycle::new()?;
@@ -110,18 +115,11 @@ pub(crate) async fn run(
         ));
     }
 
-    let (newcomers, more) = mpsc::channel(parts.worlds.len().max(1));
+    let (changes, more) = mpsc::channel(1);
     supervisor::supervise_roles(&lifecycle, roles, more, &parts.store, parts.clock.clone());
-    if let Some(follower) = parts.follower {
-        lifecycle.helper(follower.run(lifecycle.shutdown.clone()));
-    }
+    lifecycle.helper(parts.registry.clone().run(lifecycle.shutdown.clone()));
     let runner = parts.runner.clone();
-    let clock = parts.clock.clone();
-    lifecycle.helper(async move {
-        spawner
-            .spawn_for_newcomers(&runner, &*clock, &args, newcomers)
-            .await
-    });
+    lifecycle.helper(async move { spawner.follow_worlds(&runner, &args, changes).await });
 
     lifecycle.until_stopped().await;
     parts.bus.close().await;
@@ -149,14 +147,14 @@ async fn print_banner(
     if let Some(kept) = super::describe_retention(parts).await {
         say(&format!("  keeps      {kept}"))?;
     }
-    if let Some(warning) = strangers::warning(&parts.worlds, &parts.models.current().config) {
+    if let Some(warning) = strangers::warning(&parts.worlds(), &parts.models.current().config) {
         say(&format!("  warning    {warning}"))?;
     }
     if let Some(notice) = settings.chain_notice() {
         say(&format!("  chains     {notice}"))?;
     }
 
-    if let Some(world) = parts.worlds.first() {
+    if let Some(world) = parts.worlds().first() {
         let starts = Starts::of(!args.no_start, args.keep_going);
         say(&format!("  next       {}", starts.in_words(world)))?;
     }
@@ -288,7 +286,8 @@ struct RoleSpawner {
     program: PathBuf,
     env: Vec<(&'static str, String)>,
     restart: bool,
-    worlds: Vec<Arc<World>>,
+    /// The processes that serve a single world, each with its id.
+    planned: Vec<(RolePlan, Uuid)>,
     /// The gateway's requested address, and its actual one.
     requested: SocketAddr,
     gateway: SocketAddr,
@@ -299,7 +298,12 @@ struct RoleSpawner {
 }
 
 impl RoleSpawner {
-    fn process(&mut self, mut plan: RolePlan, now: DateTime<Utc>) -> RoleProcess {
+    fn process(
+        &mut self,
+        plan: RolePlan,
+        worlds: &[Arc<World>],
+        now: DateTime<Utc>,
+    ) -> RoleProcess {
         let mut n = self.started;
         let listen = plan.listen.unwrap_or_else(|| {
             let place = plan.place.as_ref().filter(|_| self.requested.port() != 0);
@@ -321,71 +325,84 @@ impl RoleSpawner {
         });
 
         let id = random_id();
-        plan.args.insert(0, "run".to_owned());
-        plan.args.extend([
+        let mut args = vec!["run".to_owned()];
+        args.extend(plan.args.iter().cloned());
+        args.extend([
             "--until-stdin-closes".to_owned(),
             format!("--place={id}"),
             format!("--listen={listen}"),
         ]);
-        RoleProcess {
+        let process = RoleProcess {
             id,
             program: self.program.clone(),
             env: self.env.clone(),
             restart: self.restart,
-            report: presence::report(plan.role, &plan.cast(&self.worlds), now),
-            args: plan.args,
-            name: plan.name,
+            report: presence::report(plan.role, &plan.cast(worlds), now),
+            args,
+            name: plan.name.clone(),
+        };
+
+        if plan.world.is_some() {
+            self.planned.push((plan, id));
         }
+        process
     }
 
-    /// Starts a process for a world's newcomers as soon as it has any. Ends when every world has one, or the
-    /// receiver is gone.
-    async fn spawn_for_newcomers(
+    /// Starts and retires processes as characters and places join or leave the worlds. Ends when the receiver is gone.
+    async fn follow_worlds(
         mut self,
         runner: &StepRunner,
-        clock: &dyn Clock,
         args: &UpArgs,
-        newcomers: mpsc::Sender<RoleProcess>,
+        supervisor: mpsc::Sender<RoleChange>,
     ) {
         let mut changes = runner.worlds().changes();
-        let numbered = self.worlds.iter().zip(0..);
-        let mut waiting: Vec<_> = numbered
-            .filter(|(world, _)| !world.has_chat())
-            // Where places have the inboxes, newcomers need no process.
-            .filter(|(world, _)| world.routing.inbox != InboxKind::Place)
-            // Workers act for newcomers too.
-            .filter(|(world, _)| workers_of(args, world).is_none())
-            .map(|(world, n)| (world.name.clone(), n))
-            .collect();
-
-        while !waiting.is_empty() {
-            let current = changes.borrow_and_update().clone();
-            let with_newcomers = |name: &Slug| {
-                let world = current.iter().find(|world| world.name == *name)?;
-                let mut cast = world.cast.iter();
-                cast.any(|c| c.origin == Origin::Catalogue)
-                    .then(|| world.clone())
-            };
-            for (world, n) in waiting.extract_if(.., |(name, _)| with_newcomers(name).is_some()) {
-                let (Some(world), Some(file)) = (with_newcomers(&world), args.worlds.get(n)) else {
-                    continue;
-                };
-                let process = self.process(RolePlan::newcomers(&world, n, file), clock.now());
-                if newcomers.send(process).await.is_err() {
+        loop {
+            let worlds = changes.borrow_and_update().clone();
+            for change in self.replan(args, &worlds, runner.clock().now()) {
+                if supervisor.send(change).await.is_err() {
                     return;
                 }
             }
 
             tokio::select! {
-                () = newcomers.closed() => return,
+                () = supervisor.closed() => return,
                 changed = changes.changed() => if changed.is_err() { return },
             }
         }
     }
+
+    /// The changes that turn the current processes into those that `worlds` need.
+    fn replan(
+        &mut self,
+        args: &UpArgs,
+        worlds: &[Arc<World>],
+        now: DateTime<Utc>,
+    ) -> Vec<RoleChange> {
+        let mut unneeded = std::mem::take(&mut self.planned);
+        let mut started = Vec::new();
+        for plan in RolePlan::all(args, worlds)
+            .into_iter()
+            .filter(|plan| plan.world.is_some())
+        {
+            let is_same =
+                |(other, _): &(RolePlan, Uuid)| other.name == plan.name && other.args == plan.args;
+            match unneeded.iter().position(is_same) {
+                Some(index) => self.planned.push(unneeded.swap_remove(index)),
+                None => started.push(RoleChange::Start(Box::new(self.process(plan, worlds, now)))),
+            }
+        }
+
+        // The process for newcomers stays, to empty the inboxes of those who have left.
+        self.planned.extend(
+            unneeded.extract_if(.., |(plan, _)| plan.args.iter().any(|arg| arg == NEWCOMERS)),
+        );
+        let retired = unneeded.into_iter().map(|(_, id)| RoleChange::Retire(id));
+        retired.chain(started).collect()
+    }
 }
 
 /// The plan for one role.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct RolePlan {
     /// The name shown to people.
     name: String,
@@ -442,6 +459,12 @@ impl RolePlan {
             } else {
                 let cast = with_inboxes(world);
                 plans.extend(cast.map(|one| Self::of_one("character", n, file, &one.slug)));
+
+                // Where places have the inboxes, newcomers need no process.
+                let has_newcomers = world.cast.iter().any(|one| one.origin == Origin::Catalogue);
+                if has_newcomers && world.routing.inbox != InboxKind::Place {
+                    plans.push(Self::newcomers(world, n, file));
+                }
             }
         }
         plans
@@ -461,7 +484,7 @@ impl RolePlan {
     fn newcomers(world: &World, n: usize, file: &str) -> Self {
         Self {
             name: format!("{}-catalogue", world.name),
-            ..Self::of_world("character", n, file, &["--newcomers"])
+            ..Self::of_world("character", n, file, &[NEWCOMERS])
         }
     }
 

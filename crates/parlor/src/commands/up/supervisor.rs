@@ -45,11 +45,18 @@ pub(crate) struct RoleProcess {
     pub(crate) report: RoleReport,
 }
 
-/// Supervises `roles`, and any that arrive through `more`, until shutdown.
+/// A change to the supervised processes, which follows from a change to a world.
+pub(crate) enum RoleChange {
+    Start(Box<RoleProcess>),
+    /// Ends the process with this id for good.
+    Retire(Uuid),
+}
+
+/// Supervises `roles` until shutdown, and applies the changes that arrive through `more`.
 pub(crate) fn supervise_roles(
     lifecycle: &Lifecycle,
     roles: Vec<RoleProcess>,
-    more: mpsc::Receiver<RoleProcess>,
+    more: mpsc::Receiver<RoleChange>,
     store: &Arc<dyn Store>,
     clock: Arc<dyn Clock>,
 ) {
@@ -57,6 +64,7 @@ pub(crate) fn supervise_roles(
         lifecycle: lifecycle.clone(),
         roles: Vec::with_capacity(roles.len()),
         desired_states: Vec::with_capacity(roles.len()),
+        endings: Vec::with_capacity(roles.len()),
         store: store.clone(),
         clock,
     };
@@ -71,6 +79,8 @@ struct Supervisor {
     lifecycle: Lifecycle,
     roles: Vec<(Uuid, RoleReport)>,
     desired_states: Vec<watch::Sender<DesiredState>>,
+    /// For each role, what ends it for good.
+    endings: Vec<CancellationToken>,
     store: Arc<dyn Store>,
     clock: Arc<dyn Clock>,
 }
@@ -81,20 +91,35 @@ impl Supervisor {
         let (sender, desired) = watch::channel(DesiredState::Running);
         self.roles.push((role.id, role.report.clone()));
         self.desired_states.push(sender);
-        let shutdown = self.lifecycle.shutdown.clone();
-        let task = supervise(role, desired, self.store.clone(), shutdown);
+        let ending = self.lifecycle.shutdown.child_token();
+        self.endings.push(ending.clone());
+        let task = supervise(role, desired, self.store.clone(), ending);
         self.lifecycle.helper(task);
     }
 
+    /// Ends a role that its world no longer needs, and removes it from the list of roles.
+    async fn retire(&mut self, id: Uuid) {
+        let Some(index) = self.roles.iter().position(|(other, _)| *other == id) else {
+            return;
+        };
+        self.endings.remove(index).cancel();
+        self.roles.remove(index);
+        self.desired_states.remove(index);
+        report_end(self.store.forget_roles(&[id])).await;
+    }
+
     /// Polls the roles' desired states once a second.
-    async fn run(mut self, mut more: mpsc::Receiver<RoleProcess>) {
+    async fn run(mut self, mut more: mpsc::Receiver<RoleChange>) {
         let shutdown = self.lifecycle.shutdown.clone();
         let mut tick = tokio::time::interval(BEAT_EVERY);
         tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
                 () = shutdown.cancelled() => break,
-                Some(role) = more.recv() => self.add(role),
+                Some(change) = more.recv() => match change {
+                    RoleChange::Start(role) => self.add(*role),
+                    RoleChange::Retire(id) => self.retire(id).await,
+                },
                 _ = tick.tick() => self.poll_desired_states().await,
             }
         }
@@ -188,14 +213,13 @@ async fn report_end(report: impl Future<Output = parlor_ports::PortResult<()>>) 
 
 impl RoleProcess {
     fn spawn(&self) -> std::io::Result<Child> {
-        Command::new(&self.program)
+        // Ctrl-C is for the supervisor, which ends the roles in order.
+        parlor_os::process::shield_from_ctrl_c(&mut Command::new(&self.program))
             .args(&self.args)
             .envs(self.env.clone())
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
-            // Ctrl-C is for the supervisor, which ends the roles in order.
-            .process_group(0)
             .kill_on_drop(true)
             .spawn()
     }

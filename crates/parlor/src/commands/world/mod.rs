@@ -1,8 +1,7 @@
 //! `parlor world`: packs a world and everything that belongs to it into one file, to move or share it.
 
-mod bundle;
 mod pack;
-mod unpack;
+pub(super) mod unpack;
 
 use clap::{Args, Subcommand};
 use parlor_console::ExitStatus;

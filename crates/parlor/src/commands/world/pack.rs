@@ -1,37 +1,18 @@
 //! `parlor world export`.
 
 use super::WorldExportArgs;
-use super::bundle::{BundledCharacter, WorldBundle, is_plain};
 use crate::commands::read_store;
-use anyhow::{Context, bail};
+use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::{create, say, unwritable};
-use parlor_import::catalogue::tell_apart;
-use parlor_model::card::Card;
-use parlor_model::{Character, World};
-use parlor_ports::store::Store;
 use parlor_server::config::Config;
-use parlor_server::worlds;
-use std::collections::BTreeMap;
-use std::fmt;
+use parlor_server::worlds::WorldLocation;
+use parlor_server::worlds::packing::{PackedCharacters, add_catalogue, bundle_of};
 use std::io::BufWriter;
 use std::path::PathBuf;
 
 pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Result<ExitStatus> {
-    let source = worlds::load_with_files(&args.world)?;
-    let world = source.world;
-    if let Some(path) = source.files.keys().find(|path| !is_plain(path)) {
-        bail!(
-            "'{path}' can't be packed: name it by a path without parts that begin with a dot or are \
-             called parlor.toml"
-        );
-    }
-
-    let mut bundle = WorldBundle {
-        text: source.text,
-        files: source.files,
-        catalogue: BTreeMap::new(),
-    };
+    let (world, mut bundle) = bundle_of(&WorldLocation::of(&args.world))?;
     let mut packed = PackedCharacters::default();
     if !args.no_catalogue {
         let store = read_store(config).await?;
@@ -50,84 +31,30 @@ pub(super) async fn run(config: &Config, args: &WorldExportArgs) -> anyhow::Resu
     written.with_context(|| unwritable(&path))?;
 
     say(&format!(
-        "{} is in {}: the world file, {} files that it names, {} characters of the catalogue{packed}",
+        "{} is in {}: the world file, {} files that it names, {} characters of the catalogue{}",
         world.title,
         path.display(),
         bundle.files.len(),
         bundle.catalogue.len() - packed.peoples,
+        describe(&packed),
     ))?;
     Ok(ExitStatus::Success)
 }
 
-/// How many of people's own characters were packed or left out.
-#[derive(Default)]
-struct PackedCharacters {
-    peoples: usize,
-    left_out: usize,
-}
-
-impl fmt::Display for PackedCharacters {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.peoples > 0 {
-            write!(
-                f,
-                ", and {} that people made for themselves: whoever imports the file lets everybody meet them",
-                self.peoples
-            )?;
-        }
-        if self.left_out > 0 {
-            write!(
-                f,
-                "; left out: {} that people made for themselves (--with-peoples-characters packs them, too)",
-                self.left_out
-            )?;
-        }
-        Ok(())
+/// Says what became of the characters that people made for themselves, as the end of a sentence.
+fn describe(packed: &PackedCharacters) -> String {
+    let mut text = String::new();
+    if packed.peoples > 0 {
+        text += &format!(
+            ", and {} that people made for themselves: whoever imports the file lets everybody meet them",
+            packed.peoples
+        );
     }
-}
-
-async fn add_catalogue(
-    bundle: &mut WorldBundle,
-    store: &dyn Store,
-    world: &World,
-    with_peoples: bool,
-) -> anyhow::Result<PackedCharacters> {
-    let mut listed = store.catalogue(&world.name).await?;
-    let mut packed = PackedCharacters::default();
-    // Public characters come first and keep their names; people's own may have the same ones.
-    listed.sort_by_key(|listed| (listed.owner.is_some(), listed.is_apart));
-    let mut taken = world.taken_names();
-
-    for listed in listed {
-        if listed.owner.is_some() && !with_peoples {
-            packed.left_out += 1;
-            continue;
-        }
-        // The character was removed from the catalogue in the meantime.
-        let Some(kept) = store.kept_card(&world.name, &listed.slug).await? else {
-            continue;
-        };
-        let picture = store.kept_picture(&world.name, &listed.slug).await?;
-
-        let own = Character::new(listed.address.clone(), listed.name.clone());
-        let (character, card) = if listed.owner.is_none() {
-            (own, kept.card)
-        } else {
-            // The owner's id can't be stripped from an unreadable card.
-            let Ok(card) = Card::from_json(kept.card.as_bytes()) else {
-                packed.left_out += 1;
-                continue;
-            };
-            packed.peoples += 1;
-            let character = tell_apart(world, &taken, own);
-            let card = card.for_everybody().called(&character.name);
-            (character, card.to_v3_json())
-        };
-
-        taken.add(world, &character);
-        let card = card.into_bytes();
-        let kept = BundledCharacter { card, picture };
-        bundle.catalogue.insert(character.slug, kept);
+    if packed.left_out > 0 {
+        text += &format!(
+            "; left out: {} that people made for themselves (--with-peoples-characters packs them, too)",
+            packed.left_out
+        );
     }
-    Ok(packed)
+    text
 }

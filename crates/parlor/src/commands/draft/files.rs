@@ -1,0 +1,78 @@
+//! The files of a draft on the command line: the draft itself, its world, and a lock.
+
+use anyhow::{Context, bail};
+use parlor_console::output::unwritable;
+use parlor_drafting::DraftedWorld;
+use parlor_server::worlds;
+use parlor_server::worlds::drafting::DraftFile;
+use std::fs::{self, File};
+use std::path::PathBuf;
+
+const DRAFT_ENDING: &str = ".draft.json";
+const WORLD_ENDING: &str = ".toml";
+
+pub(super) struct DraftFiles {
+    /// The path of both files without their endings, by which commands name the draft.
+    pub(super) stem: String,
+    pub(super) draft: DraftFile,
+    pub(super) world: PathBuf,
+}
+
+pub(super) struct DraftHold {
+    path: PathBuf,
+    _file: File,
+}
+
+impl Drop for DraftHold {
+    fn drop(&mut self) {
+        // A file that stays behind does no harm.
+        let _ = fs::remove_file(&self.path);
+    }
+}
+
+impl DraftFiles {
+    /// `name` may be the path of either file.
+    pub(super) fn of(name: &str) -> Self {
+        let stem = name
+            .strip_suffix(DRAFT_ENDING)
+            .or(name.strip_suffix(WORLD_ENDING));
+        let stem = stem.unwrap_or(name);
+        Self {
+            stem: stem.to_owned(),
+            draft: DraftFile(format!("{stem}{DRAFT_ENDING}").into()),
+            world: format!("{stem}{WORLD_ENDING}").into(),
+        }
+    }
+
+    /// Keeps other processes from changing the draft, until the result is dropped.
+    pub(super) fn hold(&self) -> anyhow::Result<DraftHold> {
+        let path = self.draft.0.with_extension("lock");
+        let mut options = File::options();
+        options.write(true).create(true).truncate(false);
+        let file = parlor_os::files::open_locked(&path, &mut options);
+        let Some(file) = file.with_context(|| unwritable(&path))? else {
+            bail!(
+                "another process is drafting '{}': wait for it, or stop it",
+                self.stem
+            );
+        };
+        Ok(DraftHold { path, _file: file })
+    }
+
+    /// The text of the world's file, if there is one that the draft has not written.
+    pub(super) fn foreign_text(&self, draft: &DraftedWorld) -> anyhow::Result<Option<String>> {
+        let text = self
+            .world
+            .exists()
+            .then(|| worlds::read_text(&self.world))
+            .transpose()?;
+        Ok(text.filter(|text| !draft.has_produced(text)))
+    }
+
+    pub(super) fn refuse_to_replace<T>(&self) -> anyhow::Result<T> {
+        bail!(
+            "'{}' has text that the draft has not written: move it away, or replace it with --force",
+            self.world.display()
+        )
+    }
+}

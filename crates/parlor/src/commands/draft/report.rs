@@ -1,0 +1,165 @@
+//! What the terminal shows of a draft.
+
+use super::files::DraftFiles;
+use crate::commands::card::printable_note;
+use parlor_console::output::say;
+use parlor_console::render::plural;
+use parlor_drafting::{DraftPart, DraftedWorld};
+use parlor_model::text::grouped;
+use parlor_ports::world_drafter::{DraftCost, DraftPartStatus, DraftState, DraftStatus};
+use parlor_server::worlds;
+use std::io::{Write, stderr};
+
+/// What is about to be drafted, and what that is expected to cost.
+pub(super) fn plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
+    say(&format!("{}, drafted by {model}", heading(status)))?;
+    let done = status.parts.iter().filter(|part| part.is_done).count();
+    if done > 0 {
+        say(&format!(
+            "{done} of its {} parts stay as they are",
+            status.parts.len()
+        ))?;
+    }
+
+    let expected = status.expected.unwrap_or_default();
+    let unpriced = if expected.money.is_none() {
+        "; the model has no price under [prices]"
+    } else {
+        ""
+    };
+    say(&format!(
+        "expected: about {}, or twice that if replies can't be used{unpriced}",
+        cost(expected)
+    ))
+}
+
+pub(super) fn progress(draft: &DraftedWorld, part: DraftPart) {
+    let all = draft.parts().len();
+    let done = all - draft.due_parts().len();
+    let status = draft.part_status(part);
+    // The draft goes on if the terminal has been closed.
+    let _ = writeln!(stderr(), "{done:>4} of {all}  {}", part_line(&status));
+}
+
+/// What this run has cost, and the whole draft if that is more.
+pub(super) fn spent(before: DraftCost, after: DraftCost) -> anyhow::Result<()> {
+    let now = DraftCost {
+        calls: after.calls - before.calls,
+        tokens: after.tokens - before.tokens,
+        money: after
+            .money
+            .map(|money| money - before.money.unwrap_or_default()),
+    };
+    match before.calls {
+        0 => say(&format!("spent: {}", cost(now))),
+        _ => say(&format!(
+            "spent: {}; the whole draft: {}",
+            cost(now),
+            cost(after)
+        )),
+    }
+}
+
+pub(super) fn written(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
+    let (file, name) = (files.world.display().to_string(), &files.stem);
+    say(&format!(
+        "wrote {file}: {}",
+        printable_note(status.title.as_deref().unwrap_or_default())
+    ))?;
+    if let Some(proved) = worlds::reviewed(&file)?
+        .ok()
+        .and_then(|(_, review)| review.proved)
+    {
+        say(&proved)?;
+    }
+
+    let plain = status
+        .parts
+        .iter()
+        .filter(|part| !part.fallbacks.is_empty())
+        .count();
+    if plain > 0 {
+        say(&format!(
+            "the model left fields open in {plain} of {} parts; they have plain fallbacks, which the file marks\n  \
+             try again:  parlor draft redo {name} fallbacks",
+            status.parts.len()
+        ))?;
+    }
+
+    let first = match (status.is_mystery, status.hides_solution) {
+        (false, _) => format!("  listen in:  parlor play {file}\n  run it:     parlor up {file}"),
+        (true, false) => {
+            format!("  play it:    parlor up {file}\n  solution:   parlor check {file}")
+        }
+        (true, true) => format!("  play it:    parlor up {file}, and don't open the file before"),
+    };
+    say(&format!("{first}\n  its parts:  parlor draft show {name}"))
+}
+
+/// All parts with their fields.
+pub(super) fn parts(status: &DraftStatus, files: &DraftFiles) -> anyhow::Result<()> {
+    say(&heading(status))?;
+    for part in &status.parts {
+        say(&part_line(part))?;
+        for (key, text) in &part.fields {
+            say(&format!("    {key}: {}", printable_note(text)))?;
+        }
+        if part.is_done && part.is_hidden {
+            say("    (hidden, so that you can play)")?;
+        }
+    }
+
+    say(&format!("spent: {}", cost(status.spent)))?;
+    if status.state == DraftState::Done {
+        return Ok(());
+    }
+    let because = status
+        .stopped_because
+        .as_ref()
+        .map(|why| format!(" ({})", printable_note(why)));
+    say(&format!(
+        "it is not finished{}: continue with `parlor draft resume {}`",
+        because.unwrap_or_default(),
+        files.stem
+    ))
+}
+
+fn heading(status: &DraftStatus) -> String {
+    let what = if status.is_mystery {
+        "a mystery"
+    } else {
+        "a world"
+    };
+    format!(
+        "{}: {what} with {} characters, in {}, seed {}",
+        status.name, status.characters, status.language, status.seed
+    )
+}
+
+fn part_line(part: &DraftPartStatus) -> String {
+    let mut line = format!("{:<10} {}", part.name, printable_note(&part.about));
+    if !part.is_done {
+        line += "  (not done)";
+    }
+    if !part.fallbacks.is_empty() {
+        line += &format!("  (plain fallback for {})", part.fallbacks.join(", "));
+    }
+    if !part.kept.is_empty() {
+        line += &format!("  (nothing new for {})", part.kept.join(", "));
+    }
+    match &part.kept_by {
+        Some(_) if part.is_locked => line + "  (locked)",
+        Some(keeper) => format!("{line}  (kept, because {keeper} is locked)"),
+        None => line,
+    }
+}
+
+fn cost(cost: DraftCost) -> String {
+    let calls = format!("{} call{}", cost.calls, plural(cost.calls as usize));
+    let money = cost.money.map(|money| format!(", which cost {money:.4}"));
+    format!(
+        "{calls} and {} tokens{}",
+        grouped(cost.tokens),
+        money.unwrap_or_default()
+    )
+}

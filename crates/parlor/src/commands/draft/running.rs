@@ -1,0 +1,126 @@
+//! Runs a draft on the terminal, and writes its world into the file beside it.
+
+use super::files::DraftFiles;
+use super::report;
+use crate::commands::open_store;
+use anyhow::Context;
+use clap::Args;
+use parlor_console::ExitStatus;
+use parlor_console::output::unwritable;
+use parlor_dialect::llm::UsageMeter;
+use parlor_drafting::{DraftFiller, DraftedWorld};
+use parlor_model::SystemClock;
+use parlor_ports::store::Store;
+use parlor_server::config::Config;
+use parlor_server::process::models::{self, ModelUse};
+use parlor_server::worlds::drafting;
+use std::fs;
+use std::sync::Arc;
+use tokio_util::sync::CancellationToken;
+
+#[derive(Debug, Clone, Copy, Args)]
+pub(crate) struct RunFlags {
+    /// Print what it would cost, and stop
+    #[arg(long)]
+    pub(super) estimate: bool,
+    /// Replace the world's file even if you have changed it
+    #[arg(long)]
+    pub(super) force: bool,
+}
+
+pub(super) async fn run(
+    config: &Config,
+    files: &DraftFiles,
+    mut draft: DraftedWorld,
+    flags: RunFlags,
+) -> anyhow::Result<ExitStatus> {
+    let name = draft.brief.name.clone();
+    let no_model = || {
+        let otherwise = match files.draft.exists() {
+            true => String::new(),
+            false => format!(". Without one, start from the template: parlor new {name}"),
+        };
+        format!(
+            "drafting needs a language model: add --llm ollama:MODEL, --llm gemini:MODEL or --llm \
+             openai:MODEL@http://HOST/v1{otherwise}"
+        )
+    };
+    let clock = Arc::new(SystemClock);
+    let settings = &config.settings;
+    let unmetered = models::unmetered(config, clock.clone())?;
+    let unmetered =
+        drafting::filler(Some(&unmetered), settings, &name, None)?.with_context(no_model)?;
+
+    let replaced = files.foreign_text(&draft)?;
+    if replaced.is_some() && !flags.force && !flags.estimate {
+        return files.refuse_to_replace();
+    }
+    report::plan(
+        &draft.status(false, Some(unmetered.estimate(&draft))),
+        unmetered.model.name(),
+    )?;
+    if flags.estimate {
+        return Ok(ExitStatus::Success);
+    }
+
+    // The store is where the daily limits are counted.
+    let store: Arc<dyn Store> = open_store(config).await?;
+    let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
+    let models = models::assemble(config, ModelUse::BySettings, &meter, clock)?;
+    let filler =
+        drafting::filler(models.as_deref(), settings, &name, None)?.with_context(no_model)?;
+
+    let before = draft.spent;
+    let text = fill(files, &mut draft, &filler, &meter).await;
+    store.close().await;
+    report::spent(before, draft.spent)?;
+    let resume = format!(
+        "the parts that are done are saved; run the same command again, or `parlor draft resume {}` with a model",
+        files.stem
+    );
+    let text =
+        text.map_err(|error| anyhow::anyhow!("the draft has stopped: {error:#}\n{resume}"))?;
+
+    // The file may have been edited while the model was at work.
+    if files
+        .foreign_text(&draft)?
+        .is_some_and(|now| Some(now) != replaced)
+    {
+        return files.refuse_to_replace();
+    }
+    let part = files.world.with_added_extension("part");
+    let written = fs::write(&part, &text).and_then(|()| fs::rename(&part, &files.world));
+    written.with_context(|| unwritable(&files.world))?;
+    files.draft.mark_written(&mut draft)?;
+
+    report::written(&draft.status(false, None), files)?;
+    Ok(ExitStatus::Success)
+}
+
+/// Fills in the parts that are due until Ctrl-C is pressed, and meanwhile writes the usage to the store.
+async fn fill(
+    files: &DraftFiles,
+    draft: &mut DraftedWorld,
+    filler: &DraftFiller,
+    meter: &Arc<UsageMeter>,
+) -> anyhow::Result<String> {
+    let stop = CancellationToken::new();
+    let interrupted = stop.clone();
+    tokio::spawn(async move {
+        if tokio::signal::ctrl_c().await.is_ok() {
+            interrupted.cancel();
+        }
+    });
+
+    let ended = CancellationToken::new();
+    let filling = async {
+        let text = files
+            .draft
+            .run(draft, filler, &stop, report::progress)
+            .await;
+        ended.cancel();
+        text
+    };
+    let (text, ()) = tokio::join!(filling, meter.clone().run(ended.clone()));
+    text
+}
