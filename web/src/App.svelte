@@ -12,9 +12,13 @@
   import Visit from './views/Visit.svelte';
   import { talkViews } from './views/talks';
 
+  const server = () => import('./views/Server.svelte');
   // Home and the worlds are in the first bundle; the other views load on demand.
   const later: Partial<Record<View, () => Promise<{ default: Component }>>> = {
     ...talkViews,
+    server,
+    'new-world': server,
+    'edit-world': server,
     ops: () => import('./views/Operations.svelte'),
   };
   const connectSheet = () => import('./parts/model/ConnectSheet.svelte');

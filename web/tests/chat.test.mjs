@@ -324,6 +324,9 @@ test('somebody makes a character from a card, talks with them, changes and delet
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: `Download card of ${name}` }).click()]);
   assert.match(download.suggestedFilename(), /^ada.*\.png$/);
   await page.getByRole('link', { name, exact: true }).click();
+  // The talk that was begun before the change keeps its greeting, and a new one has the new greeting.
+  await page.getByText('Yours is the green one.').waitFor();
+  await page.goto(page.url().replace(/\/[0-9a-f-]{36}$/, ''));
   await page.getByText('Mine is the blue one.').waitFor();
   await goTo(page, 'You');
   await page.getByRole('button', { name: `Delete ${name}` }).click();

@@ -21,7 +21,7 @@ const button = (page, name) => page.getByRole('button', { name, exact: true });
 /** Finds texts that overflow: horizontally by any amount, or vertically by a line. */
 const cut = (locator) => locator.evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 8).map((one) => one.textContent));
 
-test('the operator opens a world on Home, finds it after a restart, and closes it; a visitor is offered none', async () => {
+test('the operator opens a world on Home, finds it after a restart, and closes it under Server; a visitor is offered none', async () => {
   const visitor = await visit(browser, server.url, { ...CALM, extraHTTPHeaders: { 'x-forwarded-for': '203.0.113.7' } });
   await visitor.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
   assert.equal(await visitor.getByRole('region', { name: 'More worlds' }).count(), 0);
@@ -36,8 +36,10 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
     assert.deepEqual(await cut(page.locator('.voice')), []);
     await press(page, 'Open Hogwarts');
     await page.getByRole('link', { name: /^Look in ?: Hogwarts/ }).waitFor();
-    await button(page, 'Close Hogwarts').scrollIntoViewIfNeeded();
     assert.deepEqual(await faultsOf(page, `two-worlds-${size}`), []);
+    await goTo(page, 'Server');
+    await button(page, 'Close Hogwarts').scrollIntoViewIfNeeded();
+    assert.deepEqual(await faultsOf(page, `server-${size}`), []);
     const map = await visit(browser, `${server.url}/worlds/hogwarts`, options);
     await map.getByRole('heading', { name: 'Herbology greenhouse' }).first().waitFor();
     assert.deepEqual(await cut(map.locator('.place h2')), []);
@@ -46,6 +48,8 @@ test('the operator opens a world on Home, finds it after a restart, and closes i
     await server.run();
     await page.reload();
     await press(page, 'Close Hogwarts');
+    await button(page, 'Open Hogwarts').waitFor();
+    await goTo(page, 'Home');
     await page.getByRole('heading', { level: 1, name: 'Central Perk' }).waitFor();
     assert.deepEqual(page.faults, []);
     await page.context().close();

@@ -137,6 +137,8 @@ test('viewing a conversation opens no connection, and a guest who joins in gets 
   await page.getByRole('link', { name: /^Join in/ }).click();
   await seated(page);
   await seat(page, 'At the table', first.from).waitFor();
+  const rowsOfNames = await page.locator('.seats .name').evaluateAll((all) => all.map((name) => name.getClientRects().length));
+  assert.deepEqual(new Set(rowsOfNames), new Set([1]), 'no name is broken in two');
   await page.getByRole('heading', { name: 'Behind your back' }).waitFor();
   await page.goto(`${server.url}/talks?world=friends&with=joey`);
   await press(page, 'Talk with Joey');

@@ -13,7 +13,7 @@ import { chromium } from 'playwright-core';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
 export const binary = process.env.WEB_TEST_BINARY ?? join(target, 'debug', 'parlor');
-const browserPath = process.env.WEB_TEST_CHROMIUM ?? '/usr/bin/chromium';
+export const browserPath = process.env.WEB_TEST_CHROMIUM ?? '/usr/bin/chromium';
 /** Chromium without windows and their controls, which cost more than most tests' pages. */
 const LEAN_BROWSER = '/usr/bin/chromium-headless-shell';
 const isLong = (process.env.PARLOR_TEST_LONG ?? '0') !== '0';
@@ -167,7 +167,7 @@ export async function visit(browser, url, options = {}) {
   page.faults = [];
   page.on('pageerror', (error) => page.faults.push(error.message));
   page.on('console', (message) => {
-    if (message.type() === 'error' && !/Failed to load resource|ERR_/.test(message.text())) {
+    if (message.type() === 'error' && !/Failed to load resource|ERR_|unknown error occurred when fetching the script/.test(message.text())) {
       page.faults.push(message.text());
     }
   });

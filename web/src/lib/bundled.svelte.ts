@@ -18,11 +18,9 @@ class Bundled {
 
   /** Keeps the list up to date while the calling component is mounted. */
   watch(): void {
-    const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
-    const running = $derived(worlds.all?.map(({ name }) => name).join());
     $effect(() => {
-      void running;
-      if (mayOperate) untrack(() => void this.#load());
+      void worlds.running;
+      if (worlds.isOperator) untrack(() => void this.#load());
       else this.all = [];
     });
   }

@@ -15,6 +15,9 @@ interface Cast {
 const ASK_EVERY_MS = 5_000;
 
 class Casts {
+  /** Changes when pictures were replaced. It is part of their URLs, by which faces are cached. */
+  edition = $state(0);
+
   #known = $state.raw<ReadonlyMap<string, Cast>>(new Map());
   #askedAt = new Map<string, number>();
   #due = new Set<string>();
@@ -27,7 +30,8 @@ class Casts {
   /** The URL of a character's picture: null if there is none, undefined until that is known. */
   picture(world: string, name: string): string | null | undefined {
     const cast = this.#cast(world);
-    return cast && (cast.pictures.get(name) ?? null);
+    const picture = cast && (cast.pictures.get(name) ?? null);
+    return picture && this.edition ? `${picture}?edition=${this.edition}` : picture;
   }
 
   /** The address of somebody's page; the server also finds them by their name. */
@@ -38,6 +42,11 @@ class Casts {
   /** Somebody of this name has appeared: the cast may have grown. */
   meet(world: string, name: string): void {
     if (untrack(() => this.#known).get(world)?.slugs.has(name) === false) this.refresh(world);
+  }
+
+  /** Refetches a cast that has been fetched before, because its world may have been edited. */
+  renew(world: string): void {
+    if (this.#askedAt.has(world)) this.refresh(world);
   }
 
   /** Refetches as soon as the interval allows. */
@@ -72,6 +81,8 @@ class Casts {
       if (isPassing(error)) return this.refresh(world);
     }
     if (this.#askedAt.get(world) !== askedAt) return;
+    // Stages follow their cast, so it is replaced only if it differs.
+    if (JSON.stringify(members) === JSON.stringify(this.#known.get(world)?.members)) return;
     const slugs = new Map(members.map(({ name, slug }) => [name, slug]));
     this.#known = new Map(this.#known).set(world, { members, slugs, pictures: picturesOf(world, members) });
   }

@@ -50,8 +50,9 @@ export const timeOfDay = (time: string): string => {
 export function moment(time: string, nowMs: number): string {
   const date = valid(time);
   if (!date) return '';
-  const today = new Date(nowMs).toDateString() === date.toDateString();
-  return today ? clock.format(date) : `${day.format(date)}, ${clock.format(date)}`;
+  const now = new Date(nowMs);
+  if (now.toDateString() === date.toDateString()) return clock.format(date);
+  return `${now.getFullYear() === date.getFullYear() ? day.format(date) : wholeDate(time)}, ${clock.format(date)}`;
 }
 
 /** `3 Mar 2026`. */

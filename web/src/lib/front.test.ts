@@ -32,6 +32,11 @@ it('the menu has no entries for features that the server lacks', () => {
   expect(menuOf(all)).toEqual(['home', 'worlds', 'talks', 'you']);
 });
 
+it('the menu leads the operator to the server, and people to what they have in closed worlds', () => {
+  expect(menuOf([{ ...chat, mayOperateServer: true }])).toEqual(['home', 'talks', 'you', 'server']);
+  expect(menuOf([table], true)).toEqual(['home', 'talks', 'you']);
+});
+
 it('error messages for visitors mention no setting, route or command', () => {
   const told = (status: number, detail: string): string => describeError(new Refusal('any', status, detail));
   expect(told(401, 'the world is for signed-in people (access = "session")')).toBe('Sign in to see this.');

@@ -21,14 +21,19 @@ export const stageOf = (world: World): World['stage'] => (isPersonal(world) || m
 export const isWatched = (world: World): boolean =>
   mayEnter(world) && !isPersonal(world) && !(world.stage === 'wall' && world.talk === 'chat');
 
-export type MenuEntry = 'home' | 'worlds' | 'talks' | 'you';
+const MENU = ['home', 'worlds', 'talks', 'you', 'server'] as const;
+export type MenuEntry = (typeof MENU)[number];
 
-/** The menu for a server with these worlds, without entries for features that it lacks. */
-export function menuOf(worlds: readonly World[]): MenuEntry[] {
-  const talks = worlds.some(hasTalks);
+/**
+ * The menu for a server with these worlds, without entries for features that it lacks. Somebody who is signed in may
+ * have talks and characters in worlds that are closed.
+ */
+export function menuOf(worlds: readonly World[], isSignedIn = false): MenuEntry[] {
+  const talks = isSignedIn || worlds.some(hasTalks);
   const hasAccounts = talks || worlds.some(({ access }) => access !== 'open');
-  const has = { home: true, worlds: worlds.length > 1, talks, you: hasAccounts };
-  return (['home', 'worlds', 'talks', 'you'] as const).filter((entry) => has[entry]);
+  const server = worlds.some(({ mayOperateServer }) => mayOperateServer);
+  const has = { home: true, worlds: worlds.length > 1, talks, you: hasAccounts, server };
+  return MENU.filter((entry) => has[entry]);
 }
 
 /** What Parlor is, for a first-time visitor. */

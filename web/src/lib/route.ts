@@ -3,13 +3,13 @@
 /** What follows a world's name in a URL. */
 const WORLD_PAGES = ['people', 'past', 'about', 'map', 'bots', 'knows', 'bonds'] as const;
 /** Paths with a single segment. */
-const SINGLE_PAGES = ['worlds', 'conversations', 'talks', 'you', 'search', 'rooms', 'chatroom', 'ops'] as const;
+const SINGLE_PAGES = ['worlds', 'conversations', 'talks', 'you', 'search', 'rooms', 'chatroom', 'server', 'ops'] as const;
 
 type Each<View> = View extends string ? { view: View } : never;
 
 export type Route =
-  | Each<'home' | 'missing' | (typeof SINGLE_PAGES)[number]>
-  | (Each<'world' | (typeof WORLD_PAGES)[number]> & { world: string })
+  | Each<'home' | 'missing' | 'new-world' | (typeof SINGLE_PAGES)[number]>
+  | (Each<'world' | 'edit-world' | (typeof WORLD_PAGES)[number]> & { world: string })
   | { view: 'character'; world: string; slug: string }
   | { view: 'feed'; world: string; name: string | null }
   | { view: 'conversation'; id: string }
@@ -52,7 +52,9 @@ export function match(path: string): Route {
     return view ? { view } : MISSING;
   }
   if (first === 'worlds') return inWorld(second, rest);
+  if (first === 'server' && second === 'worlds' && rest[0] && rest.length === 1) return { view: 'edit-world', world: rest[0] };
   if (rest.length > 0) return MISSING;
+  if (first === 'server' && second === 'new-world') return { view: second };
   if (first === 'invite') return { view: 'invite', code: second };
   if (first === 'conversations' && UUID.test(second)) return { view: 'conversation', id: second };
   if (first === 'rooms' && UUID.test(second)) return { view: 'room', id: second };
@@ -95,6 +97,7 @@ export const to = {
   chatroom: (world: string | null = null): string => withQuery('/chatroom', { world: world ?? '' }),
   rooms: (): string => '/rooms',
   room: (id: string): string => `/rooms/${part(id)}`,
+  server: (): string => '/server',
   ops: (): string => '/ops',
   inbox: (name: string): string => withQuery('/ops', { inbox: name }),
 };

@@ -3,7 +3,7 @@ import addresses from './addresses.json';
 import type { Conversation, Message } from './api/client';
 import { initials, tint } from './avatars';
 import { asJsonLines, asMarkdown } from './conversations/export';
-import { ago, count, duration, moodWord, names, perSecond, plural } from './format';
+import { ago, count, duration, moment, moodWord, names, perSecond, plural } from './format';
 import { legs } from './conversations/legs';
 import { match, to } from './route';
 import { marked } from './conversations/snippet';
@@ -188,4 +188,10 @@ describe('a face', () => {
     expect(tint('Ross', 6)).toBe(tint('Ross', 6));
     expect(tint('Ross', 6)).toBeLessThan(6);
   });
+});
+
+it('shows the year only for a moment of another year', () => {
+  const time = '2024-06-15T12:00:00Z';
+  expect(moment(time, Date.parse('2026-06-20T12:00:00Z'))).toContain('2024');
+  expect(moment(time, Date.parse('2024-06-20T12:00:00Z'))).not.toContain('2024');
 });

@@ -3,14 +3,17 @@
 import { untrack } from 'svelte';
 import { on } from 'svelte/events';
 import { ask, client, describe, type World } from './api/client';
+import { casts } from './casts.svelte';
 
 const RETRY_MS = 3_000;
-
-const voicesOf = (all: readonly World[]): string => JSON.stringify(all.map(({ name, model, ownLife }) => [name, model, ownLife]));
 
 class Worlds {
   all = $state.raw<World[] | null>(null);
   error = $state<string | null>(null);
+  /** Changes when a world is opened or closed. Undefined until the worlds are known. */
+  running = $derived(this.all?.map(({ name }) => name).join());
+  /** The user may operate the server, even if they may enter none of its worlds. */
+  isOperator = $derived(this.all?.some((world) => world.mayOperateServer) ?? false);
 
   /** This browser's other tabs. */
   #tabs: BroadcastChannel | null = null;
@@ -18,10 +21,14 @@ class Worlds {
   /** Starts fetching, and retries until they have loaded. They are asked for again when the person comes back to the page. */
   watch(): void {
     $effect(() => {
-      const again = (): void => void this.#refresh();
+      const again = (): void => void this.refresh();
+      const told = (message: Event): void => {
+        casts.edition = (message as MessageEvent<number>).data;
+        again();
+      };
       const tabs = new BroadcastChannel('parlor.worlds');
       this.#tabs = tabs;
-      const ends = [on(tabs, 'message', again), on(window, 'focus', again), on(document, 'visibilitychange', () => document.hidden || again())];
+      const ends = [on(tabs, 'message', told), on(window, 'focus', again), on(document, 'visibilitychange', () => document.hidden || again())];
       return () => {
         for (const end of ends) end();
         tabs.close();
@@ -58,18 +65,21 @@ class Worlds {
     }
   }
 
-  /** The operator has changed which worlds run, or who speaks in them. */
-  async changed(): Promise<void> {
-    this.#tabs?.postMessage(null);
+  /** The operator has changed which worlds run, what is in them, or who speaks in them. */
+  async changed({ hasNewPictures = false } = {}): Promise<void> {
+    if (hasNewPictures) casts.edition = Date.now();
+    this.#tabs?.postMessage(casts.edition);
     await this.load();
   }
 
-  /** Views follow their world, so the list is replaced only if it has other worlds or models. */
-  async #refresh(): Promise<void> {
+  /** Views follow their world, so the list is replaced only if it differs. The casts are fetched again too. */
+  async refresh(): Promise<void> {
     if (this.all === null) return;
     // If this fails the list stays as it was; the page says elsewhere that the server is away.
     const list = await ask(client.GET('/api/worlds')).catch(() => null);
-    if (list && voicesOf(list.items) !== voicesOf(this.all)) this.all = list.items;
+    if (list === null) return;
+    if (JSON.stringify(list.items) !== JSON.stringify(this.all)) this.all = list.items;
+    for (const { name } of list.items) casts.renew(name);
   }
 }
 

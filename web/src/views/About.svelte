@@ -6,6 +6,7 @@
   import { heading } from '../lib/heading';
   import { to } from '../lib/route';
   import { setPageTitle } from '../lib/title.svelte';
+  import EditLink from '../parts/editor/EditLink.svelte';
   import Help from '../parts/Help.svelte';
   import ConnectButton from '../parts/model/ConnectButton.svelte';
   import Pace from '../parts/world/Pace.svelte';
@@ -31,7 +32,10 @@
 </script>
 
 <div class="page">
-  <h1 use:heading>About {world.title}</h1>
+  <div class="top">
+    <h1 use:heading>About {world.title}</h1>
+    {#if world.mayOperateServer}<EditLink world={world.name} />{/if}
+  </div>
   <p class="speech lead">{world.about}</p>
 
   <h2>What you can do</h2>
@@ -80,6 +84,12 @@
 <style>
   .page {
     max-width: 46rem;
+  }
+  .top {
+    display: flex;
+    align-items: center;
+    justify-content: space-between;
+    gap: var(--s3);
   }
   h1 {
     font-size: var(--text-xl);

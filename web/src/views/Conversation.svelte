@@ -19,6 +19,7 @@
   import Later from '../parts/Later.svelte';
   import Notice from '../parts/Notice.svelte';
   import JoinIn from '../parts/talks/JoinIn.svelte';
+  import ReadAloud from '../parts/voice/ReadAloud.svelte';
   import Frame from '../parts/world/Frame.svelte';
 
   const props: { id: string } = $props();
@@ -140,6 +141,7 @@
         </aside>
       {/if}
     </div>
+    <ReadAloud source={talk} />
     {#if opened}
       <Later as="sheet" load={packetSheet} props={{ message: opened, world: conversation.world, onclose: () => (opened = null) }} />
     {/if}

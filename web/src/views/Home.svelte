@@ -5,8 +5,8 @@
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { setPageTitle } from '../lib/title.svelte';
+  import { worlds } from '../lib/worlds.svelte';
   import Meanwhile from '../parts/home/Meanwhile.svelte';
-  import MoreWorlds from '../parts/home/MoreWorlds.svelte';
   import WorldWindow from '../parts/home/WorldWindow.svelte';
   import SearchBox from '../parts/SearchBox.svelte';
 
@@ -29,8 +29,7 @@
   <ul class="windows" class:rows={!isHome} aria-label="Worlds">
     {#each all as world (world.name)}<li><WorldWindow {world} isWide={!isHome} /></li>{/each}
   </ul>
-  <MoreWorlds />
-  {#if all.some(({ mayOperate }) => mayOperate)}<p class="soft foot">You run this server: <a href={to.ops()}>Operations</a></p>{/if}
+  {#if worlds.isOperator}<p class="soft foot">You run this server: <a href={to.server()}>open or close worlds, and connect a model</a>.</p>{/if}
 </div>
 
 <style>

@@ -5,6 +5,7 @@
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
   import { router } from '../lib/router.svelte';
+  import { closedWorlds, watchClosedWorlds } from '../lib/talks/closed.svelte';
   import { gallery } from '../lib/talks/gallery.svelte';
   import { talkList } from '../lib/talks/list.svelte';
   import { targetOf } from '../lib/talks/target';
@@ -29,12 +30,17 @@
   const isOpen = $derived(character !== null || current !== null);
   const target = $derived(isOpen ? null : targetOf(router.query));
   const isKnown = $derived(me.ready && me.account !== null && worlds.all !== null);
+  /** The world of the open talk, if it is closed. */
+  const closed = $derived(closedWorlds().homeOf(character) ?? closedWorlds().named(talkList().all.find(({ id }) => id === current)?.world));
+
+  watchClosedWorlds();
 
   $effect(() => {
     if (!isOpen) document.title = 'Talks · Parlor';
   });
   $effect(() => {
     const [list, people] = [talkList(), gallery()];
+    void worlds.running;
     if (isKnown) untrack(() => void Promise.all([list.load(), worlds.all?.some(hasChat) && people.load()]));
   });
   // Reload the list after leaving a talk, which may have new lines.
@@ -54,7 +60,7 @@
 </script>
 
 <WhoIsHere>
-  {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms)}
+  {#if worlds.all?.every(({ talk, rooms }) => talk === null && !rooms) && (me.account === null || closedWorlds().all?.length === 0)}
     <Notice level={1} title="You can only listen here" text="The characters of this house talk among themselves." action="Listen to them" onaction={() => router.go(to.home())} />
   {:else if target}
     {#key router.query.toString()}<Joining {target} world={worlds.all?.find(({ name }) => name === router.query.get('world')) ?? null} />{/key}
@@ -72,7 +78,8 @@
         {/if}
         <YourTalks {current} />
         {#if isOpen}
-          <OpenTalk {account} {character} id={current} onkeep={() => (keeps = true)} />
+          <!-- The talk connects anew when its world is opened. -->
+          {#key closed === null}<OpenTalk {account} {character} id={current} {closed} onkeep={() => (keeps = true)} />{/key}
         {:else}
           <div class="choice"><Gallery /></div>
         {/if}

@@ -12,6 +12,7 @@
   // Routes Home and every page inside a world. What is shown depends on which worlds this server
   // has.
   const conversation = () => import('./Conversation.svelte');
+  const missingWorld = () => import('./MissingWorld.svelte');
   const everywhere = () => import('./AllConversations.svelte');
 
   const route = $derived(router.route);
@@ -42,7 +43,7 @@
 {:else if world}
   {#key world.name}<World {world} />{/key}
 {:else if name !== undefined}
-  <Notice level={1} title="There is no such world" text="Perhaps its name was mistyped, or it has moved out." />
+  <Later load={missingWorld} props={{ name }} as="page" />
 {:else if route.view === 'conversation'}
   <Later load={conversation} props={{ id: route.id }} as="page" />
 {:else if route.view === 'conversations'}

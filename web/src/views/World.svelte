@@ -39,7 +39,7 @@
 
 <Frame {world} tab={page?.tab ?? 'Now'}>
   {#snippet strip()}
-    {#if worlds.only && !page}<MoreWorlds isStrip /><Meanwhile isStrip />{/if}
+    {#if worlds.only && !page}<MoreWorlds /><Meanwhile isStrip />{/if}
   {/snippet}
   {#if !page}
     {#if view !== 'chatroom'}<Now {world} isMap={view === 'map'} />{/if}

@@ -6,15 +6,18 @@
   import { heading } from '../lib/heading';
   import { me } from '../lib/me.svelte';
   import { to } from '../lib/route';
+  import { closedWorlds, watchClosedWorlds } from '../lib/talks/closed.svelte';
   import { setPageTitle } from '../lib/title.svelte';
   import { worlds } from '../lib/worlds.svelte';
   import Confirm from '../parts/Confirm.svelte';
   import Help from '../parts/Help.svelte';
   import OwnUsage from '../parts/model/OwnUsage.svelte';
+  import ClosedCharacters from '../parts/you/ClosedCharacters.svelte';
   import GossipSwitch from '../parts/you/GossipSwitch.svelte';
   import NameForm from '../parts/you/NameForm.svelte';
   import OwnCharacters from '../parts/you/OwnCharacters.svelte';
   import PasswordForm from '../parts/you/PasswordForm.svelte';
+  import OwnPersonas from '../parts/you/personas/OwnPersonas.svelte';
   import SignIn from '../parts/you/SignIn.svelte';
   import SignIns from '../parts/you/SignIns.svelte';
   import ThemeChoice from '../parts/you/ThemeChoice.svelte';
@@ -26,7 +29,8 @@
   /** The user who is being asked to confirm deleting all their data. */
   let leaving = $state<string | null>(null);
 
-  const mayOperate = $derived(worlds.all?.some((world) => world.mayOperate) ?? false);
+  const closed = $derived(closedWorlds().all);
+  const hasNoneClosed = $derived(closed?.every(({ characters }) => !characters.some(({ own }) => own)) ?? false);
   const hasModel = $derived(worlds.all?.some((world) => world.model !== null) ?? false);
   const gains = $derived(
     me.isGuest
@@ -36,6 +40,7 @@
 
   setPageTitle(() => ['You']);
   bundled.watch();
+  watchClosedWorlds();
 
   function signOut(): void {
     failure = null;
@@ -54,14 +59,16 @@
 {#snippet usage()}<OwnUsage />{/snippet}
 {#snippet help()}<Help />{/snippet}
 {#snippet gossip()}<GossipSwitch />{/snippet}
-{#snippet operations()}<p><a href={to.ops()}>Operations</a> shows how the server is doing.</p>{/snippet}
+{#snippet operations()}<p>You choose the model and the worlds under <a href={to.server()}>Server</a>. <a href={to.ops()}>Operations</a> shows how it is doing.</p>{/snippet}
 {#snippet characters()}
+  {#each closed ?? [] as world (world.name)}<ClosedCharacters {world} />{/each}
   {#if bundled.allowsCharacters}
-    <OwnCharacters />
-  {:else if worlds.all && (!mayOperate || bundled.isKnown)}
+    <OwnCharacters {hasNoneClosed} />
+  {:else if hasNoneClosed && (!worlds.isOperator || bundled.isKnown)}
     <p class="soft">Characters of your own live in a world with chat, and none is open here. Whoever runs this server can open one, such as Companions.</p>
   {/if}
 {/snippet}
+{#snippet personas()}<OwnPersonas />{/snippet}
 {#snippet signIns()}{#key changes}<SignIns />{/key}{/snippet}
 {#snippet kept()}
   <p class="soft">Your account, every talk with all that was said in it, and the characters that you made, as one file.</p>
@@ -81,7 +88,7 @@
         {#if me.isGuest}{@render part('gossip-title', 'Gossip', gossip)}{/if}
         {#if me.isGuest && hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
-        {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {#if worlds.isOperator}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
         {#if me.isGuest}{@render part('delete-title', 'Leave', leave)}{/if}
       </div>
@@ -100,11 +107,12 @@
         {@render part('name-title', 'What they call you', name)}
         {@render part('gossip-title', 'Gossip', gossip)}
         {@render part('characters-title', 'Your characters', characters)}
+        {@render part('personas-title', 'Your personas', personas)}
         {#if hasModel}{@render part('usage-title', 'Your use of the model', usage)}{/if}
         {@render part('theme-title', 'Theme', look)}
         {@render part('password-title', 'Password', password)}
         {@render part('sign-ins-title', 'Where you are signed in', signIns)}
-        {#if mayOperate}{@render part('operations-title', 'This server', operations)}{/if}
+        {#if worlds.isOperator}{@render part('operations-title', 'This server', operations)}{/if}
         {@render part('help-title', 'Help', help)}
         {@render part('export-title', 'Your data', kept)}
         {@render part('delete-title', 'Leave', leave)}

@@ -31,7 +31,9 @@ export class Refusal extends Error {
 /** How long an answer may take. */
 const ANSWER_MS_MAX = 20_000;
 /** A local model may take minutes to begin; the server gives up sooner than this. */
-const MODEL_ANSWER_MS_MAX = 3_600_000;
+const SLOW_ANSWER_MS_MAX = 3_600_000;
+/** The routes that wait for a model, or that carry a world's files. */
+const SLOW = /^\/api\/(model|world-(uploads|files(\/.+\/(try|files|archive))?)$)/;
 
 /** The token sent with the cookie on every request that changes something; null while nobody is signed in. */
 export const csrf: {
@@ -54,8 +56,8 @@ export const client = createClient<paths>({
 
 function send(request: Request): Promise<Response> {
   if (csrf.token !== null && request.method !== 'GET') request.headers.set(CSRF, csrf.token);
-  const asksModel = new URL(request.url).pathname.startsWith('/api/model');
-  return fetch(request, { signal: AbortSignal.timeout(asksModel ? MODEL_ANSWER_MS_MAX : ANSWER_MS_MAX) });
+  const isSlow = SLOW.test(new URL(request.url).pathname);
+  return fetch(request, { signal: AbortSignal.timeout(isSlow ? SLOW_ANSWER_MS_MAX : ANSWER_MS_MAX) });
 }
 
 async function isStale(answer: Response): Promise<boolean> {

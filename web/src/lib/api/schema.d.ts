@@ -93,7 +93,7 @@ export interface paths {
         };
         /**
          * The worlds that come with Parlor
-         * @description For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
+         * @description The worlds that were made on the page follow them. For operators. Empty where the worlds can't change: where roles run apart, and in a recorded run.
          */
         get: operations["bundled_worlds"];
         put?: never;
@@ -113,7 +113,7 @@ export interface paths {
         };
         get?: never;
         /**
-         * Open a world that comes with Parlor
+         * Open a world that comes with Parlor, or was made on the page
          * @description It runs from now on, also after a restart with the same worlds named. For operators.
          */
         put: operations["open_world"];
@@ -239,6 +239,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/characters/id/{id}/text": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The texts of a character of yours
+         * @description To edit them, send them back as the `text` of `PATCH /api/characters/id/{id}`.
+         */
+        get: operations["card_text"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/characters/import": {
         parameters: {
             query?: never;
@@ -275,6 +295,26 @@ export interface paths {
          * @description The body is a PNG, JSON, CHARX or YAML file of 64 MiB at most. Nothing is stored.
          */
         post: operations["read_card"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/characters/read-lorebook": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Read a lorebook
+         * @description The body is a lorebook of SillyTavern, Chub, Risu, Agnai or NovelAI, or a card that has one. Nothing is stored.
+         */
+        post: operations["read_lorebook"];
         delete?: never;
         options?: never;
         head?: never;
@@ -695,6 +735,138 @@ export interface paths {
         get: operations["directory"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/draft-estimates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * What a draft would cost
+         * @description Nothing is stored, and no model is called. For operators.
+         */
+        post: operations["estimate_draft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/drafts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The drafts of worlds
+         * @description For operators.
+         */
+        get: operations["list_drafts"];
+        put?: never;
+        /**
+         * Draft a world from a sentence or a story
+         * @description The draft runs in the background. When it is done, its world is made and opened. For operators.
+         */
+        post: operations["begin_draft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/drafts/{world}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A draft and its parts
+         * @description For operators.
+         */
+        get: operations["read_draft"];
+        put?: never;
+        post?: never;
+        /**
+         * Discard a draft
+         * @description It is stopped first. Its world stays, if it has been made. For operators.
+         */
+        delete: operations["discard_draft"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/drafts/{world}/locks/{part}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /**
+         * Lock a part of a draft
+         * @description Neither it nor the parts that it builds on can then be redone. For operators.
+         */
+        put: operations["lock_part"];
+        post?: never;
+        /**
+         * Unlock a part of a draft
+         * @description For operators.
+         */
+        delete: operations["unlock_part"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/drafts/{world}/run": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Continue a draft, or redo parts of it
+         * @description The parts that build on a redone one are redone too. For operators.
+         */
+        post: operations["run_draft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/drafts/{world}/stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop a draft
+         * @description The parts that are done stay saved. For operators.
+         */
+        post: operations["stop_draft"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1303,6 +1475,203 @@ export interface paths {
         get: operations["usage_of_people"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The worlds whose files can be edited
+         * @description For operators. Bundled worlds have no file: make a copy of one instead.
+         */
+        get: operations["list_world_files"];
+        put?: never;
+        /**
+         * Make a world
+         * @description It is written to the data directory and opened. The body may have 64 MiB. For operators.
+         */
+        post: operations["create_world"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A world's file
+         * @description For operators.
+         */
+        get: operations["read_world_file"];
+        /**
+         * Save a world's file
+         * @description A running world has the new text when this returns, and the old text is kept. The text may have 2 MiB. For operators.
+         */
+        put: operations["save_world_file"];
+        post?: never;
+        /**
+         * Remove a world that was made on the page
+         * @description It is closed, and its files are moved aside in the data directory. What was said in it stays in the store. For
+         *     operators.
+         */
+        delete: operations["remove_world"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}/archive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download a world as one file
+         * @description It is what `parlor world export` writes: the saved file with its dialects, cards and pictures, and the catalogue
+         *     without people's own characters. Bundled worlds can be downloaded too. For operators.
+         */
+        get: operations["download_world"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Change and check a draft of a world's file
+         * @description Nothing is stored. The draft may name the world's own files, and whatever an earlier version named. For operators.
+         */
+        post: operations["check_world_draft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}/files": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Add a file to a world
+         * @description A card or a lorebook (32 MiB at most) is used once the world file names it. A picture (1 MiB) replaces the character's
+         *     at once. A world's added files may take 64 MiB together. For operators.
+         */
+        post: operations["attach_to_world"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}/try": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Try a draft of a world's file
+         * @description Plays a conversation of at most 12 lines, or one answer to a person. Nothing is stored, and the running world is not
+         *     touched. For operators.
+         */
+        post: operations["try_world_draft"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-files/{world}/versions/{number}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * An earlier version of a world's file
+         * @description To bring it back, save its text. For operators.
+         */
+        get: operations["earlier_world_file"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-schema": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The JSON Schema of a world file
+         * @description It is what `parlor schema world` prints. For operators.
+         */
+        get: operations["world_schema"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/world-uploads": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Upload a world
+         * @description The body is a packed world or a world file, at most 64 MiB both packed and unpacked. It is refused if it names an
+         *     address, or a file that it doesn't bring. For operators.
+         */
+        post: operations["upload_world"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2055,6 +2424,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/closed-worlds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Your characters and talks in closed worlds
+         * @description A world is closed if the operator closed it, or started the server without it. Nothing in it is deleted, but nobody
+         *     can talk there until it runs again.
+         */
+        get: operations["closed_worlds"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/export": {
         parameters: {
             query?: never;
@@ -2187,6 +2577,70 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/personas": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Your personas */
+        get: operations["my_personas"];
+        put?: never;
+        /** Make a persona */
+        post: operations["add_persona"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/personas/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Delete a persona of yours
+         * @description In the talks that had it, you are yourself again.
+         */
+        delete: operations["delete_persona"];
+        options?: never;
+        head?: never;
+        /**
+         * Change a persona of yours
+         * @description The change applies to every talk that has it.
+         */
+        patch: operations["change_persona"];
+        trace?: never;
+    };
+    "/me/personas/{id}/picture": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Picture of a persona of yours */
+        get: operations["persona_picture"];
+        /**
+         * Give a persona of yours a picture
+         * @description The body is a PNG, JPEG or WebP file of 2 MiB at most, whatever its content type says.
+         */
+        put: operations["change_persona_picture"];
+        post?: never;
+        /** Remove the picture of a persona of yours */
+        delete: operations["delete_persona_picture"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/playthroughs/{world}": {
         parameters: {
             query?: never;
@@ -2312,7 +2766,10 @@ export interface paths {
         delete: operations["delete_room"];
         options?: never;
         head?: never;
-        /** Rename a room that you made, or change its greeting or its note */
+        /**
+         * Rename a room that you made, or change its greeting or its note
+         * @description Every person in a room may also choose their own `persona` here.
+         */
         patch: operations["change_room"];
         trace?: never;
     };
@@ -2529,6 +2986,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/rooms/{id}/messages/{line}/prompt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The prompt behind an answer in a room
+         * @description It is built anew, for an answer to you. A part's text is included only if you may read all of it.
+         */
+        get: operations["prompt_in_room"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/rooms/{id}/messages/{line}/recalled": {
         parameters: {
             query?: never;
@@ -2628,6 +3105,27 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/sessions/import": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Import a chat
+         * @description The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
+         *     and the character remembers its lines. They are not answered, and no webhook gets them.
+         */
+        post: operations["import_session"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/sessions/{id}": {
         parameters: {
             query?: never;
@@ -2642,7 +3140,7 @@ export interface paths {
         delete: operations["delete_session"];
         options?: never;
         head?: never;
-        /** Rename a talk of yours, or change its greeting or its note */
+        /** Rename a talk of yours, or change its greeting, its note or your persona */
         patch: operations["rename_session"];
         trace?: never;
     };
@@ -2679,6 +3177,26 @@ export interface paths {
          * @description Server-sent events; the data of each is a frame of the WebSocket.
          */
         get: operations["session_events"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download a chat of yours
+         * @description The file has the greeting, the lines with their versions and times, and the author's note.
+         */
+        get: operations["export_session"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2803,6 +3321,26 @@ export interface paths {
         put?: never;
         /** Have the character continue a line */
         post: operations["continue_line"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/me/sessions/{id}/messages/{line}/prompt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The prompt behind an answer in a chat
+         * @description It is built anew, for an answer to you. A part's text is included only if you may read all of it.
+         */
+        get: operations["prompt_in_session"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -3536,7 +4074,7 @@ export interface components {
             world: string;
         };
         /**
-         * @description A world that comes with Parlor.
+         * @description A world that comes with Parlor, or was made on the page.
          * @example {
          *       "name": "hogwarts",
          *       "title": "Hogwarts",
@@ -3544,7 +4082,8 @@ export interface components {
          *       "stage": "map",
          *       "talk": "room",
          *       "open": false,
-         *       "fixed": false
+         *       "fixed": false,
+         *       "own": false
          *     }
          */
         BundledWorld: {
@@ -3556,6 +4095,8 @@ export interface components {
             name: string;
             /** @description It runs on this server. */
             open: boolean;
+            /** @description It was made on this server's page, and can be edited there. */
+            own: boolean;
             /** @description How the page draws it. */
             stage: components["schemas"]["Stage"];
             talk: components["schemas"]["TalkKind"] | null;
@@ -3634,12 +4175,54 @@ export interface components {
             system_prompt: string;
             /** @description The parts that the card has, in words. */
             taken: string[];
+            /** @description The card's texts, for an editor. */
+            text: components["schemas"]["CardTextShape"];
             /** @description Which parts are not used, and why. */
             warnings: string[];
             /** @description The card as JSON of version 3. Send it along when you make the character. */
             whole_card: {
                 [key: string]: unknown;
             };
+        };
+        /** @description The texts of a card as its author wrote them, with macros such as `{{user}}`. */
+        CardTextShape: {
+            /** @description The other greetings that a talk can open with. */
+            alternate_greetings: string[];
+            /** @description The card's post-history instructions. */
+            closing_instructions: string;
+            /** @description Notes for the card's users, which no model reads. */
+            creator_notes: string;
+            /** @description Who they are and how they talk. */
+            description: string;
+            /** @description Example dialogues, each after a line `<START>`. */
+            examples: string;
+            /** @description What they say first. */
+            greeting: string;
+            /** @description The greetings that are used only in groups. */
+            group_greetings: string[];
+            /** @description The card's system prompt. */
+            instructions: string;
+            /** @description The entries of the lorebook. */
+            lore: components["schemas"]["LoreEntryShape"][];
+            /** @description What `{{char}}` stands for; empty if that is the name. */
+            nickname: string;
+            /** @description A short version of the description. */
+            personality: string;
+            /** @description Where and how a talk takes place. */
+            scenario: string;
+        };
+        /**
+         * @description The file of a character card.
+         * @example {
+         *       "file": "ada.json",
+         *       "data": "eyJuYW1lIjoiQWRhIn0="
+         *     }
+         */
+        CardUpload: {
+            /** @description Its bytes in Base64. */
+            data: string;
+            /** @description The file's name, which is used only in messages. */
+            file: string;
         };
         /** @description What you have found out in a world. */
         CaseShape: {
@@ -3812,6 +4395,27 @@ export interface components {
             time: string;
             /** @description The IANA name of the time zone. Defaults to `UTC`. */
             zone?: string | null;
+        };
+        /** @description A character of a world that doesn't run now. */
+        ClosedCharacter: {
+            /**
+             * Format: uuid
+             * @description The `character_id` of the chats with them.
+             */
+            id: string;
+            /** @description Display name. If it stands only in a world file that the server doesn't have, it is made from the slug. */
+            name: string;
+            /** @description True for a character of the caller's own. */
+            own: boolean;
+        };
+        /** @description A world that doesn't run now, and in which the caller has characters or talks. */
+        ClosedWorld: {
+            /** @description The caller's own characters, and those with whom the caller has a chat. */
+            characters: components["schemas"]["ClosedCharacter"][];
+            /** @description Its slug. */
+            name: string;
+            /** @description Its display name. For a world whose file the server doesn't have, this is the slug. */
+            title: string;
         };
         /** @description Coins that were given or taken. */
         Coins: {
@@ -4146,6 +4750,203 @@ export interface components {
             why: string | null;
         };
         /**
+         * @description A world that a language model drafts, or has drafted.
+         * @example {
+         *       "name": "three-lighthouse-keepers",
+         *       "title": null,
+         *       "mystery": true,
+         *       "hidesSolution": false,
+         *       "characters": 3,
+         *       "language": "English",
+         *       "seed": 7,
+         *       "state": "running",
+         *       "stoppedBecause": null,
+         *       "parts": [],
+         *       "expected": {
+         *         "calls": 13,
+         *         "tokens": 4200,
+         *         "money": null
+         *       },
+         *       "spent": {
+         *         "calls": 0,
+         *         "tokens": 0,
+         *         "money": null
+         *       }
+         *     }
+         */
+        Drafting: {
+            /** @description The size of the cast. */
+            characters: number;
+            expected: components["schemas"]["DraftingCost"] | null;
+            /** @description Whatever would spoil the mystery is withheld. */
+            hidesSolution: boolean;
+            /** @description The English name of its language. */
+            language: string;
+            /** @description It is a mystery. */
+            mystery: boolean;
+            /** @description The slug of its world. */
+            name: string;
+            /** @description Its parts, in the order in which they are filled in. */
+            parts: components["schemas"]["DraftingPart"][];
+            /**
+             * Format: int64
+             * @description The seed of its structure.
+             */
+            seed: number;
+            /** @description What it has cost so far. */
+            spent: components["schemas"]["DraftingCost"];
+            /** @description How far it is. */
+            state: components["schemas"]["DraftingState"];
+            /** @description Why it has stopped. It is also null if the server was stopped. */
+            stoppedBecause: string | null;
+            /** @description The world's title, once that is drafted. */
+            title: string | null;
+        };
+        /**
+         * @description The use of a language model by a draft.
+         * @example {
+         *       "calls": 13,
+         *       "tokens": 4200,
+         *       "money": 0.003
+         *     }
+         */
+        DraftingCost: {
+            /**
+             * Format: int64
+             * @description The number of requests.
+             */
+            calls: number;
+            /**
+             * Format: double
+             * @description In the currency of the setting `prices`; null if the model has none there.
+             */
+            money: number | null;
+            /**
+             * Format: int64
+             * @description The tokens that are read and written.
+             */
+            tokens: number;
+        };
+        /**
+         * @description A field of a draft's part.
+         * @example {
+         *       "key": "title",
+         *       "text": "The Last Lamp"
+         *     }
+         */
+        DraftingField: {
+            /** @description Its name. */
+            key: string;
+            /** @description Its value. */
+            text: string;
+        };
+        /**
+         * @description A part of a draft.
+         * @example {
+         *       "name": "setting",
+         *       "about": "the title and the place",
+         *       "done": true,
+         *       "locked": false,
+         *       "keptBy": null,
+         *       "hidden": false,
+         *       "fields": [
+         *         {
+         *           "key": "title",
+         *           "text": "The Last Lamp"
+         *         }
+         *       ],
+         *       "fallbacks": [],
+         *       "kept": []
+         *     }
+         */
+        DraftingPart: {
+            /** @description What it holds, in a few words. */
+            about: string;
+            /** @description It is filled in and saved. */
+            done: boolean;
+            /** @description The keys of the fields that have a plain fallback, because the model gave nothing usable. */
+            fallbacks: string[];
+            /** @description What was filled in. */
+            fields: components["schemas"]["DraftingField"][];
+            /** @description Its fields are withheld, because they would spoil the mystery. */
+            hidden: boolean;
+            /** @description The keys of the fields that have their earlier value, because redoing them gave nothing usable. */
+            kept: string[];
+            /** @description The locked part because of which it can't be redone: itself, or one that builds on it. */
+            keptBy: string | null;
+            /** @description It is locked. */
+            locked: boolean;
+            /** @description Its name in requests. */
+            name: string;
+        };
+        /**
+         * @description What to draft.
+         * @example {
+         *       "text": "three lighthouse keepers, one of whom is lying",
+         *       "mystery": true
+         *     }
+         */
+        DraftingRequest: {
+            /**
+             * @description The size of the cast: 2 to 8, and at least 3 in a mystery. Default: the number with which the sentence begins, or
+             *     else 4, and 5 in a mystery.
+             */
+            characters?: number | null;
+            /** @description Instead of `text`: the bytes of a text file in any encoding, in Base64. */
+            file?: string | null;
+            /** @description Withhold whatever would spoil the mystery. */
+            hideSolution?: boolean;
+            /** @description The name or tag of a language. Default: that of the text. */
+            language?: string | null;
+            /** @description Draft a mystery that is proved to be solvable. */
+            mystery?: boolean;
+            /**
+             * Format: int64
+             * @description Decides the structure, such as who did it. Default: a new one.
+             */
+            seed?: number | null;
+            /** @description A sentence or a story. It is never taken for the name of a file. */
+            text?: string | null;
+        };
+        /**
+         * @description What to do again when a draft continues.
+         * @example {
+         *       "redo": [
+         *         "person-2"
+         *       ]
+         *     }
+         */
+        DraftingRunRequest: {
+            /** @description The names of parts; also `fallbacks` for those that have one, and `all` for all that no lock keeps. */
+            redo?: string[];
+            /** @description Replace the world's file even if it has been edited since. The edited text becomes an earlier version. */
+            replaceEdits?: boolean;
+        };
+        /**
+         * @description Whether a draft is running, has stopped and can be continued, or has written its world.
+         * @enum {string}
+         */
+        DraftingState: "running" | "stopped" | "done";
+        /**
+         * @description An earlier version of a world's file.
+         * @example {
+         *       "number": 3,
+         *       "replacedAt": "2026-05-04T12:00:00Z"
+         *     }
+         */
+        EarlierWorldFile: {
+            /**
+             * Format: int32
+             * @description Its number. 0 is the version that still runs while the file holds another.
+             */
+            number: number;
+            /**
+             * Format: date-time
+             * @description When it was replaced; null for version 0.
+             */
+            replacedAt: string | null;
+        };
+        /**
          * @description A change to one entry. What is left out stays.
          * @example {
          *       "text": "I live in Glasgow."
@@ -4374,6 +5175,20 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
         };
+        /** @description Who somebody is in their talks. */
+        ExportedPersona: {
+            /** @description What characters are told about them there. */
+            description: string;
+            /**
+             * Format: uuid
+             * @description Its id, by which talks refer to it.
+             */
+            id: string;
+            /** @description What they are called there. */
+            name: string;
+            /** @description Its picture in base64; null if there is none. */
+            picture: string | null;
+        };
         /** @description What a game has added to somebody's playthrough. */
         ExportedPlaythrough: {
             /** @description The words of the facts that the game gave them as text. */
@@ -4476,6 +5291,11 @@ export interface components {
             lines: components["schemas"]["ExportedLine"][];
             /** @description The author's note; empty if there is none. */
             note: string;
+            /**
+             * Format: uuid
+             * @description The id of the persona that the person appears as; left out if there is none.
+             */
+            persona?: string;
             /** @description What it is about. */
             title?: string | null;
             /**
@@ -4765,7 +5585,7 @@ export interface components {
          * @example {
          *       "status": "ok",
          *       "role": "gateway",
-         *       "version": "0.1.0"
+         *       "version": "0.2.0"
          *     }
          */
         Health: {
@@ -4869,6 +5689,13 @@ export interface components {
             warnings: string[];
             /** @description Slug of the world. */
             world: string;
+        };
+        /** @description A chat that was read from a file. */
+        ImportedSession: {
+            /** @description What was left out or assumed, one sentence each. */
+            notes: string[];
+            /** @description The new chat. */
+            session: components["schemas"]["SessionShape"];
         };
         /**
          * @description An inbox of the bus.
@@ -5185,6 +6012,8 @@ export interface components {
                 name: string;
                 /** @description It runs on this server. */
                 open: boolean;
+                /** @description It was made on this server's page, and can be edited there. */
+                own: boolean;
                 /** @description How the page draws it. */
                 stage: components["schemas"]["Stage"];
                 talk: components["schemas"]["TalkKind"] | null;
@@ -5267,6 +6096,20 @@ export interface components {
             nextCursor: string | null;
         };
         /** @description One page of a list. */
+        List_ClosedWorld: {
+            /** @description The items. */
+            items: {
+                /** @description The caller's own characters, and those with whom the caller has a chat. */
+                characters: components["schemas"]["ClosedCharacter"][];
+                /** @description Its slug. */
+                name: string;
+                /** @description Its display name. For a world whose file the server doesn't have, this is the slug. */
+                title: string;
+            }[];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
+        };
+        /** @description One page of a list. */
         List_Conversation: {
             /** @description The items. */
             items: {
@@ -5333,6 +6176,40 @@ export interface components {
                 reason: string;
                 /** @description Slug of its world. */
                 world: string;
+            }[];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
+        };
+        /** @description One page of a list. */
+        List_Drafting: {
+            /** @description The items. */
+            items: {
+                /** @description The size of the cast. */
+                characters: number;
+                expected: components["schemas"]["DraftingCost"] | null;
+                /** @description Whatever would spoil the mystery is withheld. */
+                hidesSolution: boolean;
+                /** @description The English name of its language. */
+                language: string;
+                /** @description It is a mystery. */
+                mystery: boolean;
+                /** @description The slug of its world. */
+                name: string;
+                /** @description Its parts, in the order in which they are filled in. */
+                parts: components["schemas"]["DraftingPart"][];
+                /**
+                 * Format: int64
+                 * @description The seed of its structure.
+                 */
+                seed: number;
+                /** @description What it has cost so far. */
+                spent: components["schemas"]["DraftingCost"];
+                /** @description How far it is. */
+                state: components["schemas"]["DraftingState"];
+                /** @description Why it has stopped. It is also null if the server was stopped. */
+                stoppedBecause: string | null;
+                /** @description The world's title, once that is drafted. */
+                title: string | null;
             }[];
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
@@ -5792,6 +6669,11 @@ export interface components {
                 guests: boolean;
                 /** @description The caller may pause it, set its pace and close its conversations. */
                 mayOperate: boolean;
+                /**
+                 * @description The caller may operate the server, for example to connect a model or open worlds, even if they may not enter
+                 *     this world.
+                 */
+                mayOperateServer: boolean;
                 /** @description Names of the mechanics that are switched on. */
                 mechanics: string[];
                 /**
@@ -5823,6 +6705,20 @@ export interface components {
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
         };
+        /** @description One page of a list. */
+        List_WorldTrialLine: {
+            /** @description The items. */
+            items: {
+                /** @description A script spoke in place of a language model. */
+                fallback: boolean;
+                /** @description The speaker's display name. */
+                from: string;
+                /** @description What they say. */
+                text: string;
+            }[];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
+        };
         /** @description A playthrough that has just been loaded. */
         LoadedShape: {
             /** @description As it was saved; null if there was none. */
@@ -5847,6 +6743,28 @@ export interface components {
             refresh_token?: string | null;
             /** @description The name that they sign in with. */
             username?: string;
+        };
+        /** @description An entry of a lorebook. */
+        LoreEntryShape: {
+            /** @description True if it is used without any key. */
+            constant: boolean;
+            /** @description What the model is told then. */
+            content: string;
+            /** @description False if it is never used. */
+            enabled: boolean;
+            /** @description The words that bring it up. */
+            keys: string[];
+            /** @description Its title, which no model reads. */
+            name: string;
+            /** @description Its other settings. Send them back unchanged, and leave them empty in a new entry. */
+            settings: string;
+        };
+        /** @description What a lorebook's file holds. */
+        LorebookContents: {
+            /** @description Append them to the `lore` of a character's `text`. */
+            entries: components["schemas"]["LoreEntryShape"][];
+            /** @description Which parts are not used, and why. */
+            warnings: string[];
         };
         /** @description A part of a text, in UTF-16 code units (what JavaScript's `slice` counts). */
         Mark: {
@@ -6236,10 +7154,34 @@ export interface components {
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. */
             note?: string | null;
+            /**
+             * Format: uuid
+             * @description The id of the persona that you appear as. Without one, you are yourself.
+             */
+            persona?: string | null;
             /** @description The title shown in lists. Defaults to the beginning of your first line. */
             title?: string | null;
             /** @description Slug of the world, if several have a character with this slug. */
             world?: string | null;
+        };
+        /**
+         * @description A world to make.
+         * @example {
+         *       "title": "Teahouse",
+         *       "from": "template"
+         *     }
+         */
+        NewWorldRequest: {
+            /** @description For `cards`: 1 to 100 character cards. */
+            cards?: components["schemas"]["CardUpload"][];
+            /** @description `template` (two characters who talk to each other), `chat` (one whom people talk with), `copy` or `cards`. */
+            from?: components["schemas"]["WorldOrigin"];
+            /** @description Its slug, which can't change later. Default: a free one, derived from the title. */
+            name?: string | null;
+            /** @description For `copy`: the slug of a bundled world, or of one whose file can be edited. */
+            original?: string | null;
+            /** @description Its display name. */
+            title?: string | null;
         };
         /** @description A notification. */
         Notification: {
@@ -6422,6 +7364,8 @@ export interface components {
             notifications: components["schemas"]["Notification"][];
             /** @description Coins given and taken, the newest first. */
             payments: components["schemas"]["Coins"][];
+            /** @description Who they are in their talks. */
+            personas: components["schemas"]["ExportedPersona"][];
             /** @description What games have added to their playthroughs. */
             playthroughs: components["schemas"]["ExportedPlaythrough"][];
             /** @description Attempts to win them back, the newest first. */
@@ -6453,6 +7397,38 @@ export interface components {
              * @description Tokens read and written; null for no limit.
              */
             tokensPerDayMax: number | null;
+        };
+        /**
+         * @description A persona's name and description. In a change, omitted fields keep their values.
+         * @example {
+         *       "name": "Captain Vex",
+         *       "description": "A smuggler with a wooden leg."
+         *     }
+         */
+        PersonaDraft: {
+            /** @description What a language model is told about you there. It may contain `{{user}}` and `{{char}}`. */
+            description?: string | null;
+            /** @description What you are called in talks with this persona. */
+            name?: string | null;
+        };
+        /** @description Somebody's personas. */
+        PersonaList: {
+            /** @description By name. */
+            items: components["schemas"]["PersonaShape"][];
+        };
+        /** @description Who you are in a talk. */
+        PersonaShape: {
+            /** @description What the characters there are told about you. */
+            description: string;
+            /**
+             * Format: uuid
+             * @description Pass it as a talk's `persona`.
+             */
+            id: string;
+            /** @description What you are called there. */
+            name: string;
+            /** @description The URL of its picture, which only you see; null if there is none. */
+            picture: string | null;
         };
         /** @description A place, with who is there. */
         PlaceState: {
@@ -6674,6 +7650,33 @@ export interface components {
         ProfilePlace: {
             name: string;
             slug: string;
+        };
+        /** @description A part of a prompt. */
+        PromptPartShape: {
+            /**
+             * @description What it is.
+             * @example Character
+             */
+            name: string;
+            /** @description True if some or all of it didn't fit. */
+            shortened: boolean;
+            /** @description Its text; null unless you may read all of it. */
+            text: string | null;
+            /** @description An estimate of its tokens. */
+            tokens: number;
+            /** @description Why you don't get its text; null if you do. */
+            withheld: string | null;
+        };
+        /** @description The prompt behind an answer. It is built anew, because prompts are not stored. */
+        PromptShape: {
+            /** @description What this prompt is and how it relates to the answer, or why there is none. */
+            explanation: string;
+            /** @description Its text, sorted by where it comes from. */
+            parts: components["schemas"]["PromptPartShape"][];
+            /** @description An estimate of its tokens; null if a script speaks for the character. */
+            tokens: number | null;
+            /** @description How many tokens it may have; null if a script speaks for the character. */
+            tokens_max: number | null;
         };
         /** @description The names of a provider's models, in its order. */
         ProviderModels: {
@@ -6995,6 +7998,11 @@ export interface components {
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. */
             note?: string | null;
+            /**
+             * Format: uuid
+             * @description The id of the persona that you appear as. Without one, you are yourself.
+             */
+            persona?: string | null;
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
             /** @description The title shown in lists. Defaults to the names of the characters. */
@@ -7189,6 +8197,35 @@ export interface components {
              */
             saved_at: string;
         };
+        /**
+         * @description A world's file as it is on disk.
+         * @example {
+         *       "world": {
+         *         "name": "teahouse",
+         *         "title": "Teahouse",
+         *         "own": true,
+         *         "running": true,
+         *         "problem": null,
+         *         "hidesSolution": false
+         *       },
+         *       "text": "[world]\nname = \"teahouse\"\n",
+         *       "version": "9f2c41d07be35a6188c0d4e7",
+         *       "earlier": [],
+         *       "notes": []
+         *     }
+         */
+        SavedWorldFile: {
+            /** @description The versions that can be brought back, the latest first. */
+            earlier: components["schemas"]["EarlierWorldFile"][];
+            /** @description For a world that was just made: what had to be changed or left out. */
+            notes: string[];
+            /** @description The file's text. */
+            text: string;
+            /** @description Identifies the text. Send it back when you save. */
+            version: string;
+            /** @description The world. */
+            world: components["schemas"]["WorldFileSummary"];
+        };
         /** @description A secret was told while you were there. */
         SecretTelling: {
             /**
@@ -7226,7 +8263,10 @@ export interface components {
         };
         /** @description A talk with a character. */
         SessionShape: components["schemas"]["TalkOptionsShape"] & {
-            /** @description Name of the character; null if they were deleted, or the person may no longer see them. */
+            /**
+             * @description Name of the character; null if they were deleted, or the person may no longer see them. While their world is
+             *     closed, it is null too, and `GET /me/closed-worlds` has it.
+             */
             character: string | null;
             /**
              * Format: uuid
@@ -7590,6 +8630,11 @@ export interface components {
             /** @description The author's note; empty if there is none, and for everybody but the owner. */
             note: string;
             /**
+             * Format: uuid
+             * @description The id of the persona that you appear as; left out if you are yourself.
+             */
+            persona?: string;
+            /**
              * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
              *     owner of a room that began as one or has an author's note.
              */
@@ -7634,6 +8679,11 @@ export interface components {
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. An empty one removes it. */
             note?: string | null;
+            /**
+             * @description The id of the persona that you appear as. With an empty one you are yourself again. In a room, every person
+             *     chooses their own.
+             */
+            persona?: string | null;
             /**
              * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
              *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
@@ -7820,7 +8870,7 @@ export interface components {
             greeting?: string | null;
             /** @description What they like to talk about; at most 20 of at most 80 characters. */
             likes?: string[] | null;
-            /** @description Display name, at most 60 characters. It can't be changed later. */
+            /** @description Display name, at most 60 characters. A character who is renamed keeps their id and their slug. */
             name?: string | null;
             /**
              * @description How a language model writes for them: `roleplay` (with paragraphs and *actions*) or `line` (about one spoken
@@ -7830,6 +8880,7 @@ export interface components {
             style?: string | null;
             /** @description Who they are and how they talk, for a language model; at most 20,000 characters. */
             system_prompt?: string | null;
+            text?: components["schemas"]["CardTextShape"] | null;
             /**
              * @description Who may see and talk with them: `public`, `unlisted` or `private`. Defaults to `private`.
              * @example private
@@ -7957,7 +9008,8 @@ export interface components {
          *       "model": null,
          *       "takesModel": true,
          *       "ownLife": null,
-         *       "mayOperate": true
+         *       "mayOperate": true,
+         *       "mayOperateServer": true
          *     }
          */
         World: {
@@ -7973,6 +9025,11 @@ export interface components {
             guests: boolean;
             /** @description The caller may pause it, set its pace and close its conversations. */
             mayOperate: boolean;
+            /**
+             * @description The caller may operate the server, for example to connect a model or open worlds, even if they may not enter
+             *     this world.
+             */
+            mayOperateServer: boolean;
             /** @description Names of the mechanics that are switched on. */
             mechanics: string[];
             /**
@@ -8000,6 +9057,19 @@ export interface components {
             talk: components["schemas"]["TalkKind"] | null;
             /** @description Its display name. */
             title: string;
+        };
+        /**
+         * @description A file that was added to a world.
+         * @example {
+         *       "path": "teahouse.files/ada-5d41402a.png",
+         *       "name": "Ada"
+         *     }
+         */
+        WorldAttachedFile: {
+            /** @description The name of a card's character. */
+            name: string | null;
+            /** @description What to write into the world file: as `card`, in `lorebooks`, or for a picture as `faces` under `[world]`. */
+            path: string;
         };
         /** @description Who speaks to whom. */
         WorldBonds: {
@@ -8039,12 +9109,243 @@ export interface components {
             /** @description The world's slug. */
             world: string;
         };
+        /**
+         * @description A text that has not been saved, and what the check says about it.
+         * @example {
+         *       "text": "[world]\nname = \"teahouse\"\n",
+         *       "document": {
+         *         "world": {
+         *           "name": "teahouse"
+         *         }
+         *       },
+         *       "problems": [],
+         *       "warnings": [],
+         *       "solution": [],
+         *       "cast": [
+         *         {
+         *           "name": "Ada",
+         *           "slug": "ada"
+         *         }
+         *       ]
+         *     }
+         */
+        WorldDraft: {
+            /** @description The cast in the order of the text; empty while there are problems. */
+            cast: components["schemas"]["WorldDraftCharacter"][];
+            /** @description Its tables as JSON; null if it is not valid TOML. */
+            document: {
+                [key: string]: unknown;
+            } | null;
+            /** @description What keeps it from being saved, in the order of the text. */
+            problems: components["schemas"]["WorldDraftProblem"][];
+            /** @description The moves that solve its mystery, if that is proved to be solvable. A move's further lines are the notes that it gets. */
+            solution: string[];
+            /** @description The text with the changes applied. */
+            text: string;
+            /** @description What is allowed, but may not be meant. */
+            warnings: string[];
+        };
+        /**
+         * @description A character of a draft.
+         * @example {
+         *       "name": "Ada",
+         *       "slug": "ada"
+         *     }
+         */
+        WorldDraftCharacter: {
+            /** @description Its display name. */
+            name: string;
+            /** @description The slug that it has, or would get. */
+            slug: string;
+        };
+        /**
+         * @description A mistake in a world file.
+         * @example {
+         *       "line": 4,
+         *       "column": 1,
+         *       "pointer": "/world/pase",
+         *       "message": "unknown key 'pase' in [world]",
+         *       "help": "did you mean 'pace'?"
+         *     }
+         */
+        WorldDraftProblem: {
+            /** @description The column in characters, from 1. */
+            column: number;
+            /** @description How to correct it. */
+            help: string | null;
+            /** @description The line, from 1. */
+            line: number;
+            /** @description What is wrong. */
+            message: string;
+            /** @description The JSON pointer of the value or table that it concerns; empty if there is none. */
+            pointer: string;
+        };
+        /**
+         * @description A text to check.
+         * @example {
+         *       "text": "[world]\nname = \"teahouse\"\n",
+         *       "changes": [
+         *         {
+         *           "op": "set",
+         *           "pointer": "/world/title",
+         *           "value": "Teahouse"
+         *         }
+         *       ]
+         *     }
+         */
+        WorldDraftRequest: {
+            /** @description Up to 200 changes to apply to it first, in their order. */
+            changes?: components["schemas"]["WorldTextChange"][];
+            /** @description The whole text. */
+            text: string;
+        };
+        /**
+         * @description The worlds whose files can be edited.
+         * @example {
+         *       "items": [],
+         *       "canCreate": true
+         *     }
+         */
+        WorldFileList: {
+            /** @description New worlds can be made here. They can't where roles run apart. */
+            canCreate: boolean;
+            /** @description Those that the server was started with, and then those that were made on the page. */
+            items: components["schemas"]["WorldFileSummary"][];
+        };
+        /**
+         * @description A world whose file can be edited.
+         * @example {
+         *       "name": "teahouse",
+         *       "title": "Teahouse",
+         *       "own": true,
+         *       "running": true,
+         *       "problem": null,
+         *       "hidesSolution": false
+         *     }
+         */
+        WorldFileSummary: {
+            /** @description It is a mystery whose owner wants to play it, so its text should not be shown unasked. */
+            hidesSolution: boolean;
+            /** @description Its slug. */
+            name: string;
+            /** @description It was made on the page, so it can be closed and removed. Otherwise the server was started with its file. */
+            own: boolean;
+            /** @description Why the file as it is on disk can't be used. A running world goes on with its earlier version. */
+            problem: string | null;
+            /** @description It runs on this server. */
+            running: boolean;
+            /** @description Its display name. */
+            title: string;
+        };
+        /**
+         * @description The text of a world file.
+         * @example {
+         *       "text": "[world]\nname = \"teahouse\"\n"
+         *     }
+         */
+        WorldFileText: {
+            /** @description The text. */
+            text: string;
+        };
+        /**
+         * @description A new text for a world's file.
+         * @example {
+         *       "text": "[world]\nname = \"teahouse\"\n",
+         *       "version": "9f2c41d07be35a6188c0d4e7"
+         *     }
+         */
+        WorldFileUpdate: {
+            /** @description The whole text. */
+            text: string;
+            /** @description The version of the file that the edit began with. */
+            version: string;
+        };
+        /**
+         * @description What a new world starts from.
+         * @enum {string}
+         */
+        WorldOrigin: "template" | "chat" | "copy" | "cards";
         /** @description A world was paused or resumed: the data of `world.paused` and `world.resumed`. */
         WorldPaused: {
             /** @description Whether it is paused now. */
             paused: boolean;
             /** @description The world's slug. */
             world: string;
+        };
+        /**
+         * @description A change to one place of a world file. Comments, order and layout stay as they are.
+         *
+         *     A renamed character or place keeps its slug if it has been saved, and the keys that name it follow. A new character
+         *     gets the first one's dialect and place. A removed one is taken out of the others' bonds.
+         * @example {
+         *       "op": "set",
+         *       "pointer": "/characters/0/persona",
+         *       "value": "She has waited for worse."
+         *     }
+         */
+        WorldTextChange: {
+            /** @description What the change does. */
+            op: components["schemas"]["WorldTextOperation"];
+            /** @description The place, as a JSON pointer into the draft's `document`. */
+            pointer: string;
+            /** @description The new value or entry. */
+            value?: unknown;
+        };
+        /**
+         * @description What a change does: it sets a value, appends an entry to a list, or removes a value, an entry or a table.
+         * @enum {string}
+         */
+        WorldTextOperation: "set" | "append" | "remove";
+        /**
+         * @description A line that a character of a draft says.
+         * @example {
+         *       "from": "Ada",
+         *       "text": "Lovely fog, isn't it?",
+         *       "fallback": false
+         *     }
+         */
+        WorldTrialLine: {
+            /** @description A script spoke in place of a language model. */
+            fallback: boolean;
+            /** @description The speaker's display name. */
+            from: string;
+            /** @description What they say. */
+            text: string;
+        };
+        /**
+         * @description A text to try out.
+         * @example {
+         *       "text": "[world]\nname = \"teahouse\"\n",
+         *       "seed": 7
+         *     }
+         */
+        WorldTrialRequest: {
+            /** @description The slug or name of the character who speaks first, or who answers `lines`. */
+            character?: string | null;
+            /** @description A person's talk with the character so far, at most 40 lines. Without any, the characters talk to each other. */
+            lines?: components["schemas"]["WorldTrialSaid"][];
+            /**
+             * Format: int64
+             * @description The seed of the dice. Default: the world's, or a new one.
+             */
+            seed?: number | null;
+            /** @description The whole text. */
+            text: string;
+            /** @description Lets the server's language model speak, within the daily limits. By default only scripts do. */
+            usesModel?: boolean;
+        };
+        /**
+         * @description A line of a person's talk with a character of a draft.
+         * @example {
+         *       "person": true,
+         *       "text": "Hello!"
+         *     }
+         */
+        WorldTrialSaid: {
+            /** @description True if the person said it, and false if the character did. */
+            person: boolean;
+            /** @description What was said. */
+            text: string;
         };
     };
     responses: never;
@@ -9475,6 +10776,92 @@ export interface operations {
             };
         };
     };
+    card_text: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id or slug of the character. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CardTextShape"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_yours` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     import: {
         parameters: {
             query?: {
@@ -9640,6 +11027,103 @@ export interface operations {
             };
             /** @description `unknown_world` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_lorebook: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The lorebook; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LorebookContents"];
+                };
+            };
+            /** @description `invalid_lorebook`, `broken_body` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -11745,6 +13229,827 @@ export interface operations {
             };
             /** @description `no_bots`, `unknown_world` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    estimate_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["DraftingRequest"];
+            };
+        };
+        responses: {
+            /** @description The draft as it would begin. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `no_model`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_drafts: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All of them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Drafting"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    begin_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["DraftingRequest"];
+            };
+        };
+        responses: {
+            /** @description It has begun. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `no_model`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    discard_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is gone. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    lock_part: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+                /**
+                 * @description The part's name.
+                 * @example person-2
+                 */
+                part: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    unlock_part: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+                /**
+                 * @description The part's name.
+                 * @example person-2
+                 */
+                part: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    run_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["DraftingRunRequest"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `edited_since_draft`, `no_editor`, `no_model`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    stop_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world that the draft becomes.
+                 * @example three-lighthouse-keepers
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Drafting"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -14707,6 +17012,1155 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    list_world_files: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All of them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorldFileList"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    create_world: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["NewWorldRequest"];
+            };
+        };
+        responses: {
+            /** @description It was made. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedWorldFile"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_world`, `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    read_world_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedWorldFile"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    save_world_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["WorldFileUpdate"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedWorldFile"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `changed_meanwhile`, `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_world`, `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    remove_world: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is removed. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    download_world: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The packed world. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/zip": string;
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    check_world_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["WorldDraftRequest"];
+            };
+        };
+        responses: {
+            /** @description The draft, whether or not it has problems. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorldDraft"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    attach_to_world: {
+        parameters: {
+            query: {
+                /**
+                 * @description `card`, `lorebook` or `picture`.
+                 * @example card
+                 */
+                kind: string;
+                /** @description For a picture: the slug of its character. */
+                character?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        /** @description The file; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description It is stored. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorldAttachedFile"];
+                };
+            };
+            /** @description `broken_body`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    try_world_draft: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["WorldTrialRequest"];
+            };
+        };
+        responses: {
+            /** @description What the characters say. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_WorldTrialLine"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_world`, `unusable_input` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    earlier_world_file: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example teahouse
+                 */
+                world: string;
+                /**
+                 * @description The version's number.
+                 * @example 1
+                 */
+                number: number;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["WorldFileText"];
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world_file` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    world_schema: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The schema. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": {
+                        [key: string]: unknown;
+                    };
+                };
+            };
+            /** @description `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    upload_world: {
+        parameters: {
+            query?: {
+                /** @description The world's slug on this server. Default: its own, with a number if that is taken. */
+                name?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The file; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description It was made. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SavedWorldFile"];
+                };
+            };
+            /** @description `broken_body`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `not_operator`, `ops_off` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_editor`, `world_refused` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_world`, `unusable_input` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -18683,6 +22137,62 @@ export interface operations {
             };
         };
     };
+    closed_worlds: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description All of them, by slug. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_ClosedWorld"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     export: {
         parameters: {
             query?: never;
@@ -19744,6 +23254,681 @@ export interface operations {
             };
         };
     };
+    my_personas: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PersonaList"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    add_persona: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PersonaDraft"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PersonaShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_many_personas` */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_name`, `invalid_description` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_persona: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the persona. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It is gone. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_persona` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_persona: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the persona. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PersonaDraft"];
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PersonaShape"];
+                };
+            };
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_persona` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_name`, `invalid_description` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    persona_picture: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the persona. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Its picture. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "image/png": string;
+                    "image/jpeg": string;
+                    "image/webp": string;
+                };
+            };
+            /** @description Not modified: the caller's `ETag` matches. */
+            304: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_persona`, `no_picture` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    change_persona_picture: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the persona. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description The picture's file. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description It is stored. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `broken_body`, `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_persona` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_picture` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    delete_persona_picture: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the persona. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description It has none now. */
+            204: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_persona` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     read_playthrough: {
         parameters: {
             query?: never;
@@ -20303,7 +24488,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place` */
+            /** @description `no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`, `unknown_persona` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -20722,7 +24907,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_room`, `no_rooms_here` */
+            /** @description `unknown_room`, `no_rooms_here`, `unknown_persona` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -22270,6 +26455,103 @@ export interface operations {
             };
         };
     };
+    prompt_in_room: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the room. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PromptShape"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_room`, `unknown_line`, `unknown_character`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` (the line is not an answer to you) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
     recalled_in_room: {
         parameters: {
             query?: never;
@@ -22749,7 +27031,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `no_talks_here` */
+            /** @description `unknown_character`, `unknown_persona`, `no_talks_here` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -22795,6 +27077,126 @@ export interface operations {
                 };
             };
             /** @description `too_fast`, `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    import_session: {
+        parameters: {
+            query: {
+                /** @description Id or slug of the character whose chat it becomes. */
+                character: string;
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The chat's file; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportedSession"];
+                };
+            };
+            /** @description `invalid_chat`, `broken_body`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `no_talks_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_title`, `invalid_note` */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -22959,7 +27361,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_session` */
+            /** @description `unknown_session`, `unknown_persona` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -23220,6 +27622,95 @@ export interface operations {
                 };
             };
             /** @description `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    export_session: {
+        parameters: {
+            query?: {
+                /** @description `parlor` (JSON, the default) or `sillytavern` (JSON Lines). */
+                format?: "parlor" | "sillytavern";
+            };
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The chat's file. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            /** @description `invalid_id`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;
@@ -24105,6 +28596,103 @@ export interface operations {
                 };
             };
             /** @description `too_fast`, `full` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    prompt_in_session: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Id of the session. */
+                id: string;
+                /** @description Id of the answer. */
+                line: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PromptShape"];
+                };
+            };
+            /** @description `invalid_id` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_session`, `unknown_line`, `unknown_character`, `no_rooms_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible` (the line is not an answer to you) */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
             429: {
                 headers: {
                     [name: string]: unknown;

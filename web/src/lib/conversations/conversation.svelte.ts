@@ -5,6 +5,7 @@ import { describeError } from '../api/plain';
 import { questions } from '../api/questions';
 import { events } from '../live/events.svelte';
 import type { Happening } from '../live/happening';
+import type { Speak } from '../voice/source';
 
 /** The most lines that are shown. */
 const LINES_MAX = 600;
@@ -24,6 +25,7 @@ export class LiveConversation {
   #seen = new Set<string>();
   #stop: () => void;
   #gone = false;
+  #speak: Speak | null = null;
 
   constructor(readonly id: string) {
     this.#stop = events.listen((happenings) => this.#take(happenings));
@@ -33,6 +35,10 @@ export class LiveConversation {
   leave(): void {
     this.#gone = true;
     this.#stop();
+  }
+
+  readAloudBy(speak: Speak | null): void {
+    this.#speak = speak;
   }
 
   async load(): Promise<void> {
@@ -84,6 +90,7 @@ export class LiveConversation {
         this.#addSides([happening.conversation]);
       }
     }
+    for (const message of fresh) if (!this.#seen.has(message.id)) void this.#speak?.(message);
     if (fresh.length > 0) this.#add(fresh);
   }
 

@@ -1,5 +1,7 @@
 // Presents what is said in a world, one conversation at a time and at reading speed.
 
+import type { Speak } from '../voice/source';
+
 interface Readable {
   id: string;
   text: string;
@@ -58,6 +60,8 @@ export class Reader<Line extends Readable> {
   #keys = 0;
   #isHeld = false;
   #isPatient = false;
+  #speak: Speak<Line> | null = null;
+  #isSpeaking = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(readonly options: Options) {}
@@ -132,6 +136,11 @@ export class Reader<Line extends Readable> {
     if (!isHeld && this.#timer === undefined) this.#step();
   }
 
+  /** While a line is read aloud, the next one waits. Lines that are shown at once are not read. */
+  readAloudBy(speak: Speak<Line> | null): void {
+    this.#speak = speak;
+  }
+
   leave(): void {
     this.#isHeld = true;
     clearTimeout(this.#timer);
@@ -156,7 +165,7 @@ export class Reader<Line extends Readable> {
   #step(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#isHeld) return;
+    if (this.#isHeld || this.#isSpeaking) return;
     const own = this.#thread;
     if (own !== null && !this.#queues.get(own)?.length) {
       this.#queues.delete(own);
@@ -175,6 +184,12 @@ export class Reader<Line extends Readable> {
     this.#append(thread, [line]);
     this.#count();
     this.#give(line, readingMs(line.text));
+
+    this.#isSpeaking = this.#speak !== null;
+    void this.#speak?.(line).then(() => {
+      this.#isSpeaking = false;
+      this.hold(this.#isHeld);
+    });
   }
 
   #next(): string | null {

@@ -35,6 +35,19 @@ describe('the reader', () => {
     expect([read(), reader.isIdle]).toEqual(['a1 a2 | b1 b2', true]);
   });
 
+  it('waits while a line is read aloud, and reads none that is shown at once', async () => {
+    const { reader, hear, read } = readerOf();
+    const spoken = new Map<string, () => void>();
+    reader.readAloudBy(({ id }) => new Promise((done) => spoken.set(id, done)));
+    reader.show('a', [line('a1')]);
+    hear('a2', 'a3');
+    vi.runAllTimers();
+    expect([read(), [...spoken.keys()]]).toEqual(['a1 a2', ['a2']]);
+    spoken.get('a2')?.();
+    await vi.runAllTimersAsync();
+    expect([read(), [...spoken.keys()]]).toEqual(['a1 a2 a3', ['a2', 'a3']]);
+  });
+
   it('waits for a slow answer, but only for a limited time', () => {
     const { hear, read } = readerOf(['a']);
     hear('a1', 'b1');

@@ -1,5 +1,6 @@
 // Where the stage is drawn: in a worker, or on the main thread in browsers that can't do that.
 
+import type { Policies } from '../install';
 import { Easel, type Order } from './easel';
 import type { Sheets } from './easel.worker';
 import script from './easel.worker?worker&url';
@@ -9,10 +10,6 @@ export interface Studio {
   close(): void;
 }
 
-/** Browsers with Trusted Types require a policy for a script's URL. The page's content security policy names it. */
-interface Policies {
-  createPolicy(name: string, rules: { createScriptURL: () => string }): { createScriptURL: (url: string) => string };
-}
 const policies = (globalThis as { trustedTypes?: Policies }).trustedTypes;
 const trusted = policies?.createPolicy('parlor-worker', { createScriptURL: () => script });
 

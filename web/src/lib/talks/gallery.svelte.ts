@@ -3,21 +3,14 @@
 import { ask, client, Refusal } from '../api/client';
 import { describeError } from '../api/plain';
 import type { components } from '../api/schema';
+import { fileBody } from '../api/upload';
 import { casts } from '../casts.svelte';
 import { me, perVisitor } from '../me.svelte';
 
 export type GalleryCharacter = components['schemas']['GalleryCharacter'];
 
-/** The description of a character. */
-export interface CharacterDraft {
-  name: string;
-  system_prompt?: string;
-  greeting: string;
-  likes: string[];
-  visibility: string;
-  /** The card that the other fields are applied to. */
-  whole_card?: Record<string, unknown>;
-}
+/** The description of a character. In a change, omitted fields keep their values. */
+export type CharacterDraft = Partial<components['schemas']['Wanted']>;
 
 const PAGE = 200;
 /** The most characters that are loaded. */
@@ -69,16 +62,7 @@ class Gallery {
 
   /** Sets the picture of one of this person's characters. Right after creation, some servers may not know it yet. */
   async paint({ id }: GalleryCharacter, picture: Blob): Promise<void> {
-    const put = (): Promise<GalleryCharacter> =>
-      ask(
-        client.PUT('/api/characters/id/{id}/picture', {
-          ...withId(id),
-          // The OpenAPI document can't express a browser's file type.
-          body: picture as unknown as string,
-          bodySerializer: (file: unknown) => file as Blob,
-          headers: { 'content-type': 'application/octet-stream' },
-        }),
-      );
+    const put = (): Promise<GalleryCharacter> => ask(client.PUT('/api/characters/id/{id}/picture', { ...withId(id), ...fileBody(picture) }));
     for (let attempt = 1; ; attempt += 1) {
       try {
         // Faces are cached by URL, and the new picture has the same URL.

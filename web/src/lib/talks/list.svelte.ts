@@ -1,11 +1,12 @@
 // All talks of a person, for two and at tables, the latest first.
 
+import { Refusal } from '../api/client';
 import { describeError } from '../api/plain';
 import { names } from '../format';
-import { hasTalks } from '../front';
 import { me, perVisitor } from '../me.svelte';
 import { to } from '../route';
 import { worlds } from '../worlds.svelte';
+import { closedWorlds } from './closed.svelte';
 import { type Member, type Room, rooms } from './rooms';
 import { type Session, sessions } from './sessions';
 
@@ -32,7 +33,7 @@ export const listedSession = (session: Session): ListedTalk => ({
   path: to.chatWith(session.character_id, session.id),
   world: session.world,
   character: session.character_id,
-  name: session.character ?? 'Somebody who is gone',
+  name: session.character ?? closedWorlds().nameOf(session.character_id) ?? 'Somebody who is gone',
   title: session.title ?? '',
   at: session.updated_at,
   begunAt: session.created_at,
@@ -44,6 +45,19 @@ export function listedRoom(room: Room): ListedTalk {
   const name = names(others.map((member) => member.name));
   const { id, world, title, last } = room;
   return { kind: 'room', id, path: to.room(id), world, others, name, title, at: room.updated_at, begunAt: room.created_at, last };
+}
+
+/** A page of chats. If one is in a closed world, the names there are loaded too. */
+async function namedPage(cursor: string | null): ReturnType<typeof sessions.page> {
+  const page = await sessions.page(cursor);
+  const isUnknown = ({ world }: Session): boolean => worlds.named(world) === null && closedWorlds().named(world) === null;
+  if (page.items.some(isUnknown)) await closedWorlds().load();
+  return page;
+}
+
+/** A server may have no routes for talks. */
+function unlessNoTalks<T>(request: Promise<T>, none: T): Promise<T> {
+  return request.catch((error: unknown) => (error instanceof Refusal && error.code === 'no_talks_here' ? none : Promise.reject(error)));
 }
 
 class TalkList {
@@ -74,11 +88,8 @@ class TalkList {
   /** Fetches the latest talks, and keeps the older ones that are already loaded. */
   load(): Promise<void> {
     return this.#attempt(async () => {
-      const [all, changes] = [worlds.all ?? [], this.#changes];
-      const [chats, tables] = await Promise.all([
-        all.some(hasTalks) ? sessions.page(null) : { items: [], next: null },
-        all.some((world) => world.rooms) ? rooms.list() : [],
-      ]);
+      const changes = this.#changes;
+      const [chats, tables] = await Promise.all([unlessNoTalks(namedPage(null), { items: [], next: null }), unlessNoTalks(rooms.list(), [])]);
       if (changes !== this.#changes) return this.load();
       const latest = new Set(chats.items.map(({ id }) => id));
       const older = chats.next === null ? [] : this.#chats.filter(({ id }) => !latest.has(id) && !tables.some((room) => room.id === id));
@@ -91,7 +102,7 @@ class TalkList {
 
   loadOlder(): Promise<void> {
     return this.#attempt(async () => {
-      const { items, next } = await sessions.page(this.#next);
+      const { items, next } = await namedPage(this.#next);
       const known = new Set(this.#chats.map(({ id }) => id));
       this.#chats = [...this.#chats, ...items.filter(({ id }) => !known.has(id)).map(listedSession)];
       this.#next = next;

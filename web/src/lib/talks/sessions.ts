@@ -2,12 +2,14 @@
 
 import { ask, client } from '../api/client';
 import type { components } from '../api/schema';
+import { checkSize, fileBody } from '../api/upload';
 import type { DetailChanges } from './details';
 import { keepLink } from './rooms';
 
 export type Session = components['schemas']['SessionShape'];
 
 const PAGE = 50;
+const FILE_MIB_MAX = 32;
 
 const withId = (id: string) => ({ params: { path: { id } } });
 
@@ -38,6 +40,11 @@ export const sessions = {
   dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),
   change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
+  /** Makes a new chat with this character from an exported one. */
+  import: async (character: string, file: File) => {
+    checkSize(file, FILE_MIB_MAX, 'split it into several files');
+    return await ask(client.POST('/me/sessions/import', { params: { query: { character } }, ...fileBody(file) }));
+  },
   /** Both of these turn the chat into a room with the same id. */
   invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),
   addCharacter: (id: string, character: string) => ask(client.POST('/me/sessions/{id}/characters', { ...withId(id), body: { character } })),

@@ -4,6 +4,7 @@
 import { isPassing, Refusal } from '../api/client';
 import { describeError } from '../api/plain';
 import { uuid } from '../uuid';
+import type { Speak } from '../voice/source';
 import { Connection } from './connection';
 import type { Details, DetailChanges } from './details';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
@@ -59,6 +60,8 @@ export abstract class Talk {
   branch = $state<string | null>(null);
   /** The URL at which this talk continues, if it has moved. */
   moved = $state<string | null>(null);
+  /** Its world is closed, so its lines are loaded, but no connection is made. */
+  isReadOnly = false;
 
   #connection: Connection | null = null;
   /**
@@ -71,6 +74,7 @@ export abstract class Talk {
   #isClosed = false;
   /** Another answer follows the one that is being written. */
   #isAnotherDue = false;
+  #speak: Speak | null = null;
 
   /** Its address on the page. */
   abstract get path(): string;
@@ -132,6 +136,10 @@ export abstract class Talk {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#connection?.close();
+  }
+
+  readAloudBy(speak: Speak | null): void {
+    this.#speak = speak;
   }
 
   /** Makes a new name known in this talk: the server reads a person's name when they connect. */
@@ -218,6 +226,7 @@ export abstract class Talk {
       this.#prepend(lines, LINES_FIRST);
       this.#forgetHeard();
       this.isLoaded = true;
+      if (this.isReadOnly) return await this.#end(CLOSED.unknown);
       this.#connection = new Connection({
         address: () => this.address(),
         onframe: (frame) => this.#take(frame),
@@ -248,6 +257,7 @@ export abstract class Talk {
         this.#heard(lineOf(frame));
         break;
       case 'changed':
+        if (this.rewriting?.line === frame.id) this.#readAloud(lineOf(frame));
         this.lines = updated(this.lines, [lineOf(frame)]);
         if (this.rewriting?.line === frame.id) this.rewriting = null;
         if (this.troubleState === 'slow') this.trouble = null;
@@ -337,10 +347,19 @@ export abstract class Talk {
     const wasFirst = this.unsent[0]?.id === line.id;
     if (!this.lines.some(({ id }) => id === line.id)) {
       if (line.role === 'ai') this.#answered(line);
+      this.#readAloud(line);
       this.lines = merged(this.lines, [line]);
     }
     if (wasFirst) this.#sendFirst();
     else this.#forgetHeard();
+  }
+
+  /** Of an answer that was continued, only the new part is read. */
+  #readAloud({ id, role, text, seating }: TalkLine): void {
+    if (this.#speak === null || role !== 'ai') return;
+    const before = this.lines.find((line) => line.id === id)?.text ?? '';
+    const isContinued = text.length > before.length && text.startsWith(before);
+    void this.#speak({ from: seating?.from ?? null, text: isContinued ? text.slice(before.length) : text });
   }
 
   #answered(line: TalkLine): void {

@@ -1,16 +1,15 @@
 <script lang="ts">
   import { modelOffer } from '../../lib/model/offer.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
 
   /**
    * Opens the sheet. Only the operator sees it. `hasModel`: a model is already connected. `inline`:
    * the button is as small as the surrounding text.
    */
   let { hasModel = false, inline = false }: { hasModel?: boolean; inline?: boolean } = $props();
-
-  $effect(() => void modelOffer.check());
 </script>
 
-{#if modelOffer.isForMe}
+{#if worlds.isOperator}
   <button type="button" class={inline ? 'inline' : 'button small'} aria-haspopup="dialog" onclick={() => (modelOffer.isOpen = true)}>
     {hasModel ? 'Change the model' : 'Connect a model'}
   </button>

@@ -7,8 +7,8 @@
   import type { Passage, Reader } from '../../lib/reading/reader.svelte';
   import { to } from '../../lib/route';
   import { sized } from '../../lib/size';
+  import Later from '../Later.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
-  import OwnLifeSwitch from '../model/OwnLifeSwitch.svelte';
   import PauseButton from '../world/PauseButton.svelte';
 
   interface Props {
@@ -27,6 +27,8 @@
 
   /** Within this distance of the end counts as being at the end. */
   const NEAR_PX = 48;
+
+  const ownLifeSwitch = () => import('../model/OwnLifeSwitch.svelte');
 
   let list: HTMLElement | undefined = $state();
   let isHeld = $state(false);
@@ -69,7 +71,7 @@
     <button type="button" class="skip" class:idle={reader.waiting < 2} onclick={() => { reader.catchUp(); follow(); }}>Catch up</button>
   </div>
   {#if world.mayOperate && world.ownLife?.canSwitch}
-    <div class="own-life"><OwnLifeSwitch world={world.name} life={world.ownLife} label="Use the model between characters" /></div>
+    <div class="own-life"><Later load={ownLifeSwitch} props={{ world: world.name, life: world.ownLife, label: 'Use the model between characters' }} as="sheet" /></div>
   {/if}
   <!-- Shown below the lines but before them in tab order, since the lines may hold hundreds of links. -->
   <div class="foot">

@@ -2,20 +2,25 @@
   import DoorOpen from '@lucide/svelte/icons/door-open';
   import House from '@lucide/svelte/icons/house';
   import MessagesSquare from '@lucide/svelte/icons/messages-square';
+  import Server from '@lucide/svelte/icons/server';
   import UserRound from '@lucide/svelte/icons/user-round';
   import { type MenuEntry, menuOf, WELCOME } from '../../lib/front';
+  import { me } from '../../lib/me.svelte';
   import { to, type View } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { unread } from '../../lib/unread.svelte';
   import { worlds } from '../../lib/worlds.svelte';
+  import AwayNote from './AwayNote.svelte';
   import LiveMark from './LiveMark.svelte';
   import SchemeButton from './SchemeButton.svelte';
+  import VoiceButton from './VoiceButton.svelte';
 
   const ENTRIES = {
     home: { name: 'Home', path: to.home(), Icon: House },
     worlds: { name: 'Worlds', path: to.worlds(), Icon: DoorOpen },
     talks: { name: 'Talks', path: to.talks(), Icon: MessagesSquare },
     you: { name: 'You', path: to.you(), Icon: UserRound },
+    server: { name: 'Server', path: to.server(), Icon: Server },
   };
   /** The menu entry for each view; all other views are inside a world. */
   const UNDER: Partial<Record<View, MenuEntry | 'none'>> = {
@@ -27,11 +32,14 @@
     invite: 'talks',
     you: 'you',
     search: 'none',
-    ops: 'none',
+    server: 'server',
+    'new-world': 'server',
+    'edit-world': 'server',
+    ops: 'server',
     missing: 'none',
   };
 
-  const menu = $derived(worlds.all ? menuOf(worlds.all) : []);
+  const menu = $derived(worlds.all ? menuOf(worlds.all, me.account !== null) : []);
   const here = $derived(UNDER[router.route.view] ?? (worlds.only ? 'home' : 'worlds'));
 </script>
 
@@ -52,7 +60,8 @@
   <!-- A server with several worlds shows the welcome on its home page instead. -->
   <p class="welcome soft">{worlds.only && here === 'home' ? WELCOME : ''}</p>
   <LiveMark />
-  <SchemeButton />
+  <div class="tools"><VoiceButton /><SchemeButton /></div>
+  <AwayNote />
 </header>
 
 <style>
@@ -82,6 +91,9 @@
   nav a:focus-visible {
     outline-offset: -2px;
   }
+  .tools {
+    display: flex;
+  }
   .badge {
     min-width: 1.25rem;
     padding-inline: 0.375rem;
@@ -104,8 +116,17 @@
   }
   @media (width <= 46rem) {
     .welcome {
-      padding-left: var(--s1);
       font-size: 0.75rem;
+    }
+    .welcome:has(+ :global(.lost)) {
+      visibility: hidden;
+    }
+    /* The welcome needs the width. */
+    .tools {
+      margin-inline: calc(-1 * var(--s2));
+    }
+    .tools :global(button) {
+      width: 2.125rem;
     }
     .badge {
       position: absolute;

@@ -8,6 +8,7 @@
   import { talkList } from '../../lib/talks/list.svelte';
   import { sessions } from '../../lib/talks/sessions';
   import Confirm from '../Confirm.svelte';
+  import ChatFiles from './ChatFiles.svelte';
   import BringCharacters from './seats/BringCharacters.svelte';
 
   /**
@@ -56,6 +57,10 @@
     <BringCharacters {talk} {world} seated={[{ name, role: 'ai', character: character.slug }]} isSingle />
   </section>
 {/if}
+<section>
+  <h3>As a file</h3>
+  <ChatFiles {talk} {name} />
+</section>
 <section>
   {#if failure}<p class="danger" role="alert">{failure}</p>{/if}
   {#if character}

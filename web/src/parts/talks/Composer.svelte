@@ -3,6 +3,8 @@
   import Square from '@lucide/svelte/icons/square';
   import { tick, type Snippet } from 'svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
+  import { voiceChoices } from '../../lib/voice/choices.svelte';
+  import Later from '../Later.svelte';
 
   interface Props {
     talk: Talk;
@@ -17,6 +19,10 @@
   }
   let { talk, label, isHeld = false, onsay, children }: Props = $props();
 
+  const dictateButton = () => import('../voice/DictateButton.svelte');
+
+  let dictationNote = $state<string | null>(null);
+
   const unsent = $derived(talk.state === 'lost' ? talk.unsent.length : 0);
   const isEmpty = $derived(talk.draft.trim() === '');
   const goesOn = $derived(isEmpty && talk.mayGoOn);
@@ -30,6 +36,10 @@
     if (isHeld || (isEmpty && !goesOn)) return;
     talk.draft = '';
     onsay(text);
+  }
+
+  function addDictated(text: string): void {
+    talk.draft += /\S$/.test(talk.draft) ? ` ${text}` : text;
   }
 
   /** Focus the box at once, unless that would raise an on-screen keyboard over the talk. */
@@ -49,11 +59,13 @@
 <form class="compose" onsubmit={say}>
   {#if talk.failure}<p class="failure" role="alert">{talk.failure}</p>{/if}
   {@render children?.()}
+  {#if dictationNote}<p class="soft dictation" role="status">{dictationNote}</p>{/if}
   <div class="row">
     <label class="hidden-text" for="words">{label}</label>
     <div class="box" data-text={talk.draft}>
       <textarea id="words" class="field" rows="1" dir="auto" maxlength={TEXT_CHARS_MAX} placeholder={label} bind:value={talk.draft} {@attach takeFocus} onkeydown={pressed}></textarea>
     </div>
+    {#if voiceChoices.dictates}<Later load={dictateButton} props={{ ontext: addDictated, onnote: (note: string | null) => (dictationNote = note) }} as="sheet" />{/if}
     {#if talk.mayStop}
       <button type="button" class="button" onclick={() => talk.stop()}><Square size={16} aria-hidden="true" /> <span class="verb">Stop</span></button>
     {/if}
@@ -115,6 +127,9 @@
   }
   .hint {
     font-size: var(--text-xs);
+  }
+  .dictation {
+    font-size: var(--text-s);
   }
   .failure {
     color: var(--velvet);

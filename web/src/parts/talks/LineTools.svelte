@@ -9,6 +9,7 @@
   import Link from '@lucide/svelte/icons/link';
   import Ear from '@lucide/svelte/icons/ear';
   import NotebookPen from '@lucide/svelte/icons/notebook-pen';
+  import ScrollText from '@lucide/svelte/icons/scroll-text';
   import { copy } from '../../lib/talks/clipboard';
   import { anchorOf, type TalkLine } from '../../lib/talks/lines';
   import type { Action, Talk } from '../../lib/talks/talk.svelte';
@@ -21,7 +22,7 @@
     /** All tools are shown; otherwise only those for getting another answer. */
     isOpen: boolean;
     /** Called for actions that need more than one press. */
-    onwant: (what: 'edit' | 'delete' | 'knows' | 'recalled') => void;
+    onwant: (what: 'edit' | 'delete' | 'knows' | 'recalled' | 'prompt') => void;
   }
   let { talk, line, isOpen, onwant }: Props = $props();
 
@@ -48,6 +49,7 @@
     {#if may('branch')}<LineTool Icon={GitBranch} label="Branch off here" onclick={send('branch')} isOff={isAway} />{/if}
     <LineTool Icon={Ear} label="Who knows this?" onclick={() => onwant('knows')} />
     {#if line.role === 'ai' && !line.isFallback}<LineTool Icon={NotebookPen} label="What was recalled?" onclick={() => onwant('recalled')} />{/if}
+    {#if line.role === 'ai'}<LineTool Icon={ScrollText} label="Show the prompt" onclick={() => onwant('prompt')} />{/if}
     {#if may('delete')}<LineTool Icon={Trash2} label="Delete this line" onclick={() => onwant('delete')} isOff={isAway} />{/if}
   {/if}
 </div>

@@ -9,6 +9,7 @@
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
+  import Later from '../Later.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import Names from '../Names.svelte';
   import FalseAlarm from './FalseAlarm.svelte';
@@ -30,10 +31,12 @@
   /** The states that the operator can end in *Connect a model*. */
   const FOR_THE_OPERATOR = new Set(['bad_key', 'unknown_model', 'no_credit', 'bad_request', 'out_of_budget']);
 
+  const loadPrompt = () => import('./PromptSheet.svelte');
+
   let log: Log | undefined = $state();
   /** The line whose tools are open, and the line that is being acted on. */
   let opened = $state<string | null>(null);
-  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows' | 'recalled'; line: TalkLine } | null>(null);
+  let wanted = $state.raw<{ what: 'edit' | 'delete' | 'knows' | 'recalled' | 'prompt'; line: TalkLine } | null>(null);
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
@@ -157,6 +160,8 @@
   />
 {:else if wanted?.what === 'recalled'}
   <RecalledSheet {talk} line={wanted.line.id} name={wanted.line.seating?.from ?? company.name} onclose={() => (wanted = null)} />
+{:else if wanted?.what === 'prompt'}
+  <Later load={loadPrompt} props={{ talk, line: wanted.line.id, onclose: () => (wanted = null) }} as="sheet" />
 {:else if wanted?.what === 'knows'}
   <KnowsSheet {table} {company} line={wanted.line} onclose={() => (wanted = null)} />
 {/if}

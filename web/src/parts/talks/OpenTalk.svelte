@@ -5,13 +5,16 @@
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
+  import { type ClosedWorld, closedWorlds } from '../../lib/talks/closed.svelte';
   import { companyOf, type AnyTalk } from '../../lib/talks/company';
   import { CLOSED } from '../../lib/talks/frames';
   import { gallery } from '../../lib/talks/gallery.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { setPageTitle } from '../../lib/title.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
   import Notice from '../Notice.svelte';
+  import ClosedNote from './ClosedNote.svelte';
   import Room from './Room.svelte';
 
   interface Props {
@@ -21,9 +24,11 @@
     account: string;
     character: string | null;
     id: string | null;
+    /** Its world, if that is closed. */
+    closed: ClosedWorld | null;
     onkeep: () => void;
   }
-  let { account, character, id, onkeep }: Props = $props();
+  let { account, character, id, closed, onkeep }: Props = $props();
 
   /** The list of talks is refetched once no line has arrived for this long. */
   const SETTLE_MS = 400;
@@ -36,6 +41,8 @@
   /** The character is gone, but the talk can still be read. */
   const isOver = $derived(talk instanceof ChatTalk && talk.ended === CLOSED.unknown && found === null && talk.lines.length > 0);
   const isNobody = $derived(talk?.state === 'idle' && found === null);
+  /** It can't go on, and it is not known yet whether that is because its world is closed. */
+  const isUnexplained = $derived((isNobody || talk?.state === 'ended') && closedWorlds().all === null);
   const isReady = $derived(talk instanceof ChatTalk ? talk.isLoaded || (id === null && found !== undefined) : talk?.isLoaded);
 
   setPageTitle(() => [isReady ? company?.title : 'A talk']);
@@ -48,6 +55,7 @@
       if (talk instanceof ChatTalk && wanted !== null && talk.character === who && talk.session === wanted) return;
       talk?.close();
       talk = who === null ? new RoomTalk(account, wanted ?? '') : new ChatTalk(account, who, wanted);
+      talk.isReadOnly = closed !== null;
     });
   });
   $effect(() => () => untrack(() => talk)?.close());
@@ -64,6 +72,10 @@
     if (path) untrack(() => router.go(path + location.hash, { replace: true }));
   });
   $effect(() => {
+    // Its world may just have been closed.
+    if (talk?.state === 'ended') untrack(() => void worlds.refresh());
+  });
+  $effect(() => {
     if (latest === undefined) return;
     const timer = setTimeout(() => void talkList().load(), SETTLE_MS);
     return () => clearTimeout(timer);
@@ -77,7 +89,11 @@
 
 {#if talk?.ended === CLOSED.nobody}
   <Notice level={1} urgent title="You are signed out" text="Sign in again, and the talk goes on where it was." action="Sign in" onaction={() => me.forget()} />
-{:else if isNobody || (talk?.state === 'ended' && !isOver)}
+{:else if isUnexplained}
+  <p class="soft waiting" role="status">One moment …</p>
+{:else if closed && !(talk instanceof ChatTalk && talk.lines.length > 0)}
+  <Notice level={1} title="This talk’s world is closed" text="The talk goes on when the world is open again."><ClosedNote world={closed} /></Notice>
+{:else if !closed && (isNobody || (talk?.state === 'ended' && !isOver))}
   {#if talk instanceof RoomTalk}
     <Notice
       level={1}
@@ -101,7 +117,7 @@
     <Notice level={1} urgent title="Nobody is here" text="The character is gone, or is private to somebody else." {...toTalks} />
   {/if}
 {:else if talk && company && (isReady || (talk instanceof ChatTalk && talk.state === 'lost'))}
-  {#key talk}<Room {talk} {company} {onkeep} />{/key}
+  {#key talk}<Room {talk} {company} {closed} {onkeep} />{/key}
 {:else}
   <p class="soft waiting" role="status">{talk?.state === 'lost' ? 'The server can’t be reached; trying again …' : 'One moment …'}</p>
 {/if}

@@ -10,6 +10,7 @@
   import { me } from '../../lib/me.svelte';
   import { router } from '../../lib/router.svelte';
   import { Acquaintance } from '../../lib/talks/acquaintance.svelte';
+  import type { ClosedWorld } from '../../lib/talks/closed.svelte';
   import { type AnyTalk, type Company, idOf } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import { invitationLinks } from '../../lib/talks/rooms';
@@ -17,7 +18,9 @@
   import Questions from '../case/Questions.svelte';
   import TypedAccusation from '../case/TypedAccusation.svelte';
   import Sheet from '../Sheet.svelte';
+  import ReadAloud from '../voice/ReadAloud.svelte';
   import CheckInNote from './CheckInNote.svelte';
+  import ClosedNote from './ClosedNote.svelte';
   import Composer from './Composer.svelte';
   import GuestName from './GuestName.svelte';
   import GuestNote from './GuestNote.svelte';
@@ -30,10 +33,12 @@
   interface Props {
     talk: AnyTalk;
     company: Company;
+    /** Its world, if that is closed. */
+    closed: ClosedWorld | null;
     /** A guest wants an account. */
     onkeep: () => void;
   }
-  let { talk, company, onkeep }: Props = $props();
+  let { talk, company, closed, onkeep }: Props = $props();
 
   const isWide = new MediaQuery('(min-width: 80rem)');
   let lines: Lines | undefined = $state();
@@ -108,7 +113,10 @@
       <TalkTools {talk} {company} {acquaintance} />
     </RoomHead>
     <Lines bind:this={lines} {talk} {company} onsay={say} />
-    {#if talk.state === 'ended'}
+    <ReadAloud source={talk} name={company.name} />
+    {#if closed}
+      <div class="over"><ClosedNote world={closed} /></div>
+    {:else if talk.state === 'ended'}
       <p class="over" role="status">This character is gone. You can read the talk, but not continue it.</p>
     {:else}
       <Composer {talk} {label} {isHeld} onsay={sayTyped}>

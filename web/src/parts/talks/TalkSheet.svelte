@@ -7,6 +7,7 @@
   import { talkList } from '../../lib/talks/list.svelte';
   import Sheet from '../Sheet.svelte';
   import ChatChoices from './ChatChoices.svelte';
+  import PersonaButton from './PersonaButton.svelte';
 
   /** The settings that the owner can change for a talk. */
   let { talk, company, onclose }: { talk: AnyTalk; company: Company; onclose: () => void } = $props();
@@ -33,6 +34,7 @@
 </script>
 
 <Sheet title="This talk" about={talk instanceof ChatTalk ? `With ${company.name}. Nobody else who signs in here reads it.` : 'The others at the table see its title, but not your note. The note shapes the answers to those who are here when you change it, and to later guests if you share the story.'} {onclose}>
+  <PersonaButton {talk} hasWords />
   <form onsubmit={save}>
     <div>
       <label class="label" for="talk-about">What is it about?</label>

@@ -7,6 +7,7 @@
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import AcquaintanceSheet from './AcquaintanceSheet.svelte';
   import HelpSheet from './HelpSheet.svelte';
+  import PersonaButton from './PersonaButton.svelte';
   import TalkSheet from './TalkSheet.svelte';
 
   /** `acquaintance` is null at a table, where each seat has its own notebook. */
@@ -25,6 +26,7 @@
     <NotebookPen size={20} aria-hidden="true" />
   </button>
 {/if}
+<PersonaButton {talk} />
 {#if talk.isOwner}
   <button type="button" class="icon-button" aria-label="This talk: title, note and more" title="Title, note and more" onclick={() => (opened = 'talk')}>
     <Ellipsis size={20} aria-hidden="true" />

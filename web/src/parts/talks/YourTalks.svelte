@@ -1,9 +1,11 @@
 <script lang="ts">
   import { to } from '../../lib/route';
   import { router } from '../../lib/router.svelte';
+  import { closedWorlds } from '../../lib/talks/closed.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
   import { matches } from '../../lib/talks/search';
   import SearchBox from '../SearchBox.svelte';
+  import ClosedNote from './ClosedNote.svelte';
   import TalkList from './TalkList.svelte';
 
   /** `current` is the id of the talk that is open. */
@@ -12,6 +14,7 @@
   let typed = $state('');
 
   const list = $derived(talkList());
+  const closed = $derived(closedWorlds().all);
   const found = $derived(list.all.filter(({ name, title }) => matches(typed, name, title)));
 </script>
 
@@ -21,7 +24,7 @@
   <div class="list">
     {#if list.error}
       <p class="none" role="alert">{list.error} <button type="button" class="button small" onclick={() => list.load()}>Try again</button></p>
-    {:else if list.isLoaded && list.all.length === 0}
+    {:else if list.isLoaded && list.all.length === 0 && closed?.length === 0}
       <p class="soft none">None yet. A talk is kept here once you have said something.</p>
     {/if}
     <TalkList talks={found} {current} />
@@ -29,6 +32,9 @@
       <p class="none"><a href={to.search(typed.trim())}>Look for “<bdi>{typed.trim()}</bdi>” in all lines</a></p>
     {/if}
     {#if list.hasOlder}<button type="button" class="button small" onclick={() => list.loadOlder()}>Older talks</button>{/if}
+    {#if current === null}
+      {#each closed ?? [] as world (world.name)}<div class="none"><ClosedNote {world} /></div>{/each}
+    {/if}
   </div>
 </aside>
 

@@ -9,6 +9,7 @@
   import Column from '../reading/Column.svelte';
   import ConversationPassage from '../reading/ConversationPassage.svelte';
   import JoinIn from '../talks/JoinIn.svelte';
+  import ReadAloud from '../voice/ReadAloud.svelte';
   import StageAndColumn from './StageAndColumn.svelte';
   import TalkingNow from './TalkingNow.svelte';
 
@@ -68,6 +69,7 @@
   {/snippet}
 </StageAndColumn>
 
+{#if live.ready}<ReadAloud source={live.reader} />{/if}
 {#if isStarting}
   <Later as="sheet" load={startSheet} props={{ world, cast, onstarted: (id: string) => void live.listenTo(id), onclose: () => (isStarting = false) }} />
 {/if}

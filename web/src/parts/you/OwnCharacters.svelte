@@ -1,14 +1,18 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
+  import { untrack } from 'svelte';
   import { bundled } from '../../lib/bundled.svelte';
   import { to } from '../../lib/route';
   import { copy } from '../../lib/talks/clipboard';
   import { gallery, type GalleryCharacter } from '../../lib/talks/gallery.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
+  import { worlds } from '../../lib/worlds.svelte';
   import Confirm from '../Confirm.svelte';
   import Face from '../Face.svelte';
   import CharacterSheet from './CharacterSheet.svelte';
   import MakeCharacter from './MakeCharacter.svelte';
+
+  /** `hasNoneClosed`: the user is known to have no characters in closed worlds. */
+  let { hasNoneClosed }: { hasNoneClosed: boolean } = $props();
 
   const SEEN: Record<string, string> = { private: 'Only for you', unlisted: 'For anyone with the link', public: 'For everybody' };
 
@@ -19,9 +23,9 @@
   const own = $derived(gallery().all?.filter((one) => one.own));
   const onclose = (): null => (opened = null);
 
-  onMount(() => {
-    void gallery().load();
-    void talkList().load();
+  $effect(() => {
+    void worlds.running;
+    untrack(() => void Promise.all([gallery().load(), talkList().load()]));
   });
 
   async function share({ id }: GalleryCharacter): Promise<void> {
@@ -31,7 +35,7 @@
 
 {#if gallery().error}
   <p role="alert">{gallery().error} <button type="button" class="button small" onclick={() => gallery().load()}>Try again</button></p>
-{:else if own?.length === 0}
+{:else if own?.length === 0 && hasNoneClosed}
   <p class="soft">None yet. Write who they are, or bring a character card.</p>
 {/if}
 <ul class="own">

@@ -43,10 +43,10 @@
       <p class="text">
         <span class="name">{name}</span>
         {#if role === 'ai'}<AiMark />{:else if member === talk.you}<span class="soft">(you)</span>{/if}
+        {#if role === 'ai'}
+          <button type="button" class="move" aria-label="{verb} {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
+        {/if}
       </p>
-      {#if role === 'ai'}
-        <button type="button" class="move" aria-label="{verb} {name}" disabled={talk.state !== 'live'} use:keepFocus={seat} onclick={() => move(member)}>{verb}</button>
-      {/if}
       {#if role === 'ai'}
         <button type="button" class="icon-button" aria-label="What {name} remembers" title="What they remember of you" onclick={() => onmemory(member)}><NotebookPen size={16} aria-hidden="true" /></button>
       {/if}
@@ -73,9 +73,10 @@
     min-width: 0;
     line-height: 1.25;
   }
+  /* It is below the name, which needs the whole width of a narrow panel. */
   .move {
-    flex: none;
-    min-height: 2rem;
+    display: block;
+    min-height: 1.5rem;
     color: var(--ink-soft);
     font-size: var(--text-s);
     text-decoration: underline;

@@ -1,1 +1,0 @@
-import{Bn as e,Gn as t,Kn as n,bn as r}from"./index-bnKGT057.js";import{t as i}from"./Wall-BZH6VKLI.js";function a(a,o){n(o,!0);{let t=e(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(t)}})}t()}export{a as default};

@@ -1,0 +1,1 @@
+var e=`/sw.js`;function t(){let t=globalThis.trustedTypes?.createPolicy(`parlor-service-worker`,{createScriptURL:()=>e});navigator.serviceWorker?.register(t?.createScriptURL(e)??e).catch(()=>void 0)}export{t as registerWorker};

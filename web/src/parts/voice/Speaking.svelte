@@ -1,0 +1,24 @@
+<script lang="ts">
+  import { choose, voiceChoices } from '../../lib/voice/choices.svelte';
+  import type { LineSource } from '../../lib/voice/source';
+  import { speaker } from '../../lib/voice/speaker.svelte';
+
+  // Reads the source's new lines aloud for as long as it is mounted.
+  let props: { source: LineSource; name: string } = $props();
+
+  const source = $derived(props.source);
+
+  $effect(() => {
+    const heard = source;
+    heard.readAloudBy(({ from, text }) => speaker.say(from ?? props.name, text));
+    return () => {
+      heard.readAloudBy(null);
+      speaker.stop();
+    };
+  });
+
+  // Somebody who chose voices on the device hasn't agreed to send lines away. They choose again, and are told then.
+  $effect(() => {
+    if (speaker.isRemote && !voiceChoices.allowsRemoteVoices) choose('readsAloud', false);
+  });
+</script>

@@ -1,0 +1,40 @@
+<script lang="ts">
+  import { plural } from '../../../lib/format';
+  import type { CardText } from '../../../lib/you/card';
+  import Fold from '../../Fold.svelte';
+  import Greetings from './Greetings.svelte';
+  import Lorebook from './Lorebook.svelte';
+  import TextField from './TextField.svelte';
+
+  /** The parts of a card that a simple character does without. */
+  let { text = $bindable() }: { text: CardText } = $props();
+
+  const greetings = $derived(text.alternate_greetings.length + text.group_greetings.length);
+</script>
+
+<div>
+  <Fold title="Personality, scenario and examples">
+    <TextField label="Personality" bind:value={text.personality} />
+    <TextField label="Scenario" bind:value={text.scenario} />
+    <TextField label="Example dialogue" about={'Begin each example with <START>, and each line with {{char}}: or {{user}}:'} rows={6} bind:value={text.examples} />
+  </Fold>
+  <Fold title="Other greetings" aside={greetings > 0 ? plural(greetings, 'greeting') : ''}>
+    <Greetings label="Other greeting" bind:all={text.alternate_greetings} />
+    <Greetings label="Group greeting" bind:all={text.group_greetings} />
+  </Fold>
+  <Fold title="Lorebook" aside={text.lore.length > 0 ? plural(text.lore.length, 'entry', 'entries') : ''}>
+    <Lorebook bind:entries={text.lore} />
+  </Fold>
+  <Fold title="Instructions and notes">
+    <TextField label="System prompt" about="It replaces the model’s usual instructions." bind:value={text.instructions} />
+    <TextField label="Post-history instructions" about="The model reads them last, before every answer." bind:value={text.closing_instructions} />
+    <TextField label="Nickname" about={'If there is one, {{char}} stands for it instead of the name.'} rows={1} bind:value={text.nickname} />
+    <TextField label="Creator’s notes" about="They are for people. No model reads them." bind:value={text.creator_notes} />
+  </Fold>
+</div>
+
+<style>
+  div {
+    border-bottom: 1px solid var(--line);
+  }
+</style>

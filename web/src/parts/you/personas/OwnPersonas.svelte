@@ -1,0 +1,62 @@
+<script lang="ts">
+  import Plus from '@lucide/svelte/icons/plus';
+  import { onMount } from 'svelte';
+  import { type Persona, personas } from '../../../lib/you/personas.svelte';
+  import Confirm from '../../Confirm.svelte';
+  import Sheet from '../../Sheet.svelte';
+  import PersonaFace from './PersonaFace.svelte';
+  import PersonaForm from './PersonaForm.svelte';
+
+  let opened = $state.raw<{ what: 'write'; persona?: Persona } | { what: 'delete'; persona: Persona } | null>(null);
+  const onclose = (): null => (opened = null);
+
+  onMount(() => void personas().load());
+</script>
+
+<p class="soft">A persona is somebody whom you play: a name, a description and a picture. You choose one for each talk.</p>
+{#if personas().error}
+  <p role="alert">{personas().error} <button type="button" class="button small" onclick={() => personas().load()}>Try again</button></p>
+{:else if personas().all?.length}
+  <ul class="personas">
+    {#each personas().all ?? [] as persona (persona.id)}
+      <li>
+        <PersonaFace {persona} size="3rem" />
+        <p class="name">{persona.name}</p>
+        <button type="button" class="button small" aria-label="Edit the persona {persona.name}" onclick={() => (opened = { what: 'write', persona })}>Edit</button>
+        <button type="button" class="button small delete" aria-label="Delete the persona {persona.name}" onclick={() => (opened = { what: 'delete', persona })}>Delete</button>
+      </li>
+    {/each}
+  </ul>
+{/if}
+<button type="button" class="button" onclick={() => (opened = { what: 'write' })}><Plus size={18} aria-hidden="true" /> Make a persona</button>
+
+{#if opened?.what === 'write'}
+  {@const { persona } = opened}
+  <Sheet title={persona ? `Change ${persona.name}` : 'Make a persona'} about="A change applies to every talk that has this persona." {onclose}>
+    <PersonaForm {persona} onsaved={onclose} />
+  </Sheet>
+{:else if opened?.what === 'delete'}
+  {@const { id, name } = opened.persona}
+  <Confirm title="Delete {name}?" text="In the talks that have this persona, you are yourself again. What was said there stays." drop={() => personas().delete(id)} {onclose} />
+{/if}
+
+<style>
+  .personas {
+    display: grid;
+    gap: var(--s3);
+    width: 100%;
+  }
+  li {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+  }
+  .name {
+    flex: 1;
+    margin-left: var(--s1);
+    font-weight: 500;
+  }
+  .delete {
+    color: var(--velvet);
+  }
+</style>

@@ -1,0 +1,75 @@
+<script lang="ts">
+  import { heading } from '../lib/heading';
+  import { to } from '../lib/route';
+  import { router } from '../lib/router.svelte';
+  import { worlds } from '../lib/worlds.svelte';
+  import Later from '../parts/Later.svelte';
+  import ConnectButton from '../parts/model/ConnectButton.svelte';
+  import Notice from '../parts/Notice.svelte';
+  import WorldList from '../parts/server/WorldList.svelte';
+  import WhoIsHere from '../parts/you/WhoIsHere.svelte';
+
+  // Everything that the operator does for the whole server, whichever worlds run.
+
+  const newWorld = () => import('./NewWorld.svelte');
+  const editWorld = () => import('./EditWorld.svelte');
+
+  const route = $derived(router.route);
+  const models = $derived([...new Set(worlds.all?.flatMap(({ model }) => model ?? []))]);
+
+  // The editor's pages have titles of their own.
+  $effect(() => {
+    if (route.view === 'server') document.title = 'Server · Parlor';
+  });
+</script>
+
+<WhoIsHere>
+  {#if !worlds.isOperator}
+    <Notice level={1} title="This page is for whoever runs the server" text="Open it on the server’s own machine, or sign in as an administrator." />
+  {:else if route.view === 'new-world'}
+    <Later load={newWorld} props={{}} as="page" />
+  {:else if route.view === 'edit-world'}
+    <Later load={editWorld} props={{ world: route.world }} as="page" />
+  {:else}
+    <div class="page">
+      <h1 class="page-title" use:heading>This server</h1>
+      <div class="pair">
+        <section aria-labelledby="model-title">
+          <h2 id="model-title">Language model</h2>
+          <p class="soft">{models.length > 0 ? `The characters speak through ${models.join(', ')}.` : 'The characters speak scripted lines.'}</p>
+          <ConnectButton hasModel={models.length > 0} />
+        </section>
+        <section aria-labelledby="operations-title">
+          <h2 id="operations-title">How it is doing</h2>
+          <p class="soft">Queues, roles, storage, and what the model costs.</p>
+          <a class="button small" href={to.ops()}>Operations</a>
+        </section>
+      </div>
+      <WorldList />
+    </div>
+  {/if}
+</WhoIsHere>
+
+<style>
+  .page {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    gap: var(--s5);
+    max-width: 66rem;
+  }
+  .pair {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 20rem), 1fr));
+    gap: var(--s5);
+  }
+  section {
+    display: grid;
+    justify-items: start;
+    align-content: start;
+    gap: var(--s2);
+    overflow-wrap: anywhere;
+  }
+  h2 {
+    font-size: var(--text-l);
+  }
+</style>

@@ -1,0 +1,177 @@
+// What people bring from other programs: whole cards, personas and chats, and a look at the prompt.
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import { after, before, test } from 'node:test';
+import { card } from './card.mjs';
+import { answered, doWithLast, goTo, lines, newcomer, press, say, sitDown } from './guest.mjs';
+import { faultsOf, openBrowser, Server, until } from './support.mjs';
+
+const SIZES = [
+  { width: 390, height: 844 },
+  { width: 1280, height: 800 },
+];
+
+/** What the stub, which acts as Ollama, was asked. */
+const prompts = [];
+const provider = createServer(async (request, response) => {
+  if (request.url !== '/api/chat') return response.writeHead(404).end('{}');
+  prompts.push(JSON.stringify((await json(request)).messages));
+  const answer = { message: { content: `That is answer ${prompts.length}.` }, done: true, done_reason: 'stop' };
+  response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(answer));
+});
+
+let server;
+let browser;
+before(async () => {
+  await once(provider.listen(0, '127.0.0.1'), 'listening');
+  server = await Server.start(['companions'], ['--llm', `ollama:pebble@http://127.0.0.1:${provider.address().port}`]);
+  browser = await openBrowser();
+});
+after(async () => {
+  await browser?.close();
+  await server?.end();
+  provider.closeAllConnections();
+  provider.close();
+});
+
+const file = (name, ...rows) => ({ name, mimeType: 'application/json', buffer: Buffer.from(rows.map((row) => JSON.stringify(row)).join('\n')) });
+const picture = (name) => ({ name: `${name}.png`, mimeType: 'image/png', buffer: card(name, [120, 160, 90]) });
+const unfold = (sheet, title) => sheet.locator('summary').filter({ hasText: title }).first().click();
+
+const ORLA = file('orla.json', {
+  spec: 'chara_card_v2',
+  data: { name: 'Orla', description: 'An innkeeper.\r\nShe likes {{user}}.', first_mes: 'You’re late, {{user}}.', extensions: { odd: 1, parlor: { likes: ['salt, coarse'] } } },
+});
+const CHAT = file(
+  'chat.jsonl',
+  { user_name: 'Ann', character_name: 'Tony Stark', chat_metadata: {} },
+  { name: 'Tony Stark', is_user: false, send_date: 'June 5, 2024 3:12pm', mes: 'Welcome back.' },
+  { name: 'Ann', is_user: true, send_date: 'June 5, 2024 3:13pm', mes: 'My boat is called Marzipan.' },
+);
+
+async function checkAtAllSizes(page, name) {
+  for (const size of SIZES) {
+    await page.setViewportSize(size);
+    assert.deepEqual(await faultsOf(page, `${name}-${size.width}`), []);
+  }
+}
+
+async function downloaded(page, name) {
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name }).click()]);
+  return readFile(await download.path(), 'utf8');
+}
+
+async function end(page) {
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+}
+
+test('several cards are imported at once, and the editor changes only what is typed', async () => {
+  const page = await newcomer(browser, server);
+  const sheet = page.getByRole('dialog');
+  await goTo(page, 'You');
+  await press(page, 'Make a character');
+  await sheet.getByLabel('A character card').setInputFiles([ORLA, CHAT, picture('Ada')]);
+  await sheet.getByText('Imported 2 of 3 files').waitFor();
+  await sheet.getByText('a chat of SillyTavern').waitFor();
+  await checkAtAllSizes(page, 'several-cards');
+  await press(page, 'Done');
+
+  const edit = async (name) => {
+    await press(page, `Edit ${name}`);
+    await until('the card’s text', async () => (await sheet.getByLabel('What they say first').inputValue()) === 'You’re late, {{user}}.');
+  };
+  const save = async () => {
+    await press(page, 'Save');
+    await sheet.waitFor({ state: 'detached' });
+  };
+  const before = await downloaded(page, 'Download card of Orla');
+  await edit('Orla');
+  await unfold(sheet, 'Personality');
+  await save();
+  assert.equal(await downloaded(page, 'Download card of Orla'), before);
+
+  await edit('Orla');
+  await sheet.getByLabel('Name', { exact: true }).fill('Maeve');
+  await unfold(sheet, 'Other greetings');
+  await press(page, 'Add other greeting');
+  await sheet.getByLabel('Other greeting 1').fill('Come in, {{user}}.');
+  await unfold(sheet, 'Lorebook');
+  await sheet.getByLabel('Attach a lorebook').setInputFiles(file('lore.json', { entries: { 0: { key: ['gull'], content: 'Gulls steal.', comment: 'Birds' } } }));
+  await sheet.getByText('Added from lore.json: 1 entry.').waitFor();
+  await press(page, 'Add an entry');
+  await sheet.getByLabel('Keys, one on each line').pressSequentially('lamp\nold light');
+  await sheet.getByLabel('What the model is told').fill('The lamp is lit.');
+  await checkAtAllSizes(page, 'card-editor');
+  await save();
+
+  const { data } = JSON.parse(await downloaded(page, 'Download card of Maeve'));
+  const { character_book, ...rest } = data;
+  assert.deepEqual(rest, { ...JSON.parse(before).data, name: 'Maeve', alternate_greetings: ['Come in, {{user}}.'] });
+  assert.deepEqual(character_book.entries.map(({ keys }) => keys), [['gull'], ['lamp', 'old light']]);
+  await end(page);
+});
+
+test('somebody talks as a persona, and finds it in the prompt behind the answer', async () => {
+  const page = await newcomer(browser, server);
+  const sheet = page.getByRole('dialog');
+  await sitDown(page);
+  await page.setViewportSize(SIZES[0]);
+  await press(page, 'This talk: title, note and more');
+  await press(page, 'Choose a persona');
+  await sheet.getByLabel('Your name as this persona').fill('Captain Vex');
+  await sheet.getByLabel('Who you are', { exact: true }).fill('A <b>smuggler</b>.');
+  await sheet.getByLabel('A picture').setInputFiles(picture('vex'));
+  await checkAtAllSizes(page, 'persona-form');
+  await press(page, 'Create persona');
+  await sheet.getByRole('button', { name: 'Your persona here: Captain Vex' }).locator('img').waitFor();
+  await checkAtAllSizes(page, 'persona-in-menu');
+  await press(page, 'Close');
+  await say(page, 'Good evening.');
+  await answered(page, 1);
+  assert.match(prompts.at(-1), /About Captain Vex/);
+  await checkAtAllSizes(page, 'persona-talk');
+
+  await doWithLast(page, 'Show the prompt');
+  await sheet.getByText('built just now').waitFor();
+  await unfold(sheet, 'Persona');
+  await sheet.getByText('smuggler').waitFor();
+  await checkAtAllSizes(page, 'prompt');
+  await press(page, 'Close');
+
+  await press(page, 'Your persona here: Captain Vex');
+  await checkAtAllSizes(page, 'persona-choice');
+  await press(page, 'Close');
+  await goTo(page, 'You');
+  await page.getByRole('button', { name: 'Delete the persona Captain Vex' }).scrollIntoViewIfNeeded();
+  await checkAtAllSizes(page, 'personas');
+  await press(page, 'Delete the persona Captain Vex');
+  await press(page, 'Delete');
+  await page.getByText('Captain Vex').first().waitFor({ state: 'detached' });
+  await end(page);
+});
+
+test('a chat is imported, continued and downloaded again', async () => {
+  const page = await newcomer(browser, server);
+  const sheet = page.getByRole('dialog');
+  await sitDown(page);
+  await press(page, 'This talk: title, note and more');
+  await sheet.getByLabel('Import a chat').setInputFiles(ORLA);
+  await sheet.getByText('this is a character card, not a chat').waitFor();
+  await sheet.getByLabel('Import a chat').setInputFiles(CHAT);
+  await sheet.getByText('taken as UTC').waitFor();
+  await checkAtAllSizes(page, 'chat-import');
+  await sheet.getByRole('link', { name: 'Open the imported talk' }).click();
+  await until('the imported lines', async () => (await lines(page)).length === 2);
+
+  await say(page, 'Do you remember?');
+  await answered(page, 2);
+  assert.match(prompts.at(-1), /Marzipan/);
+  await press(page, 'This talk: title, note and more');
+  const rows = (await downloaded(page, 'Download for SillyTavern')).trim().split('\n');
+  assert.deepEqual(rows.slice(1).map((row) => JSON.parse(row).mes), (await lines(page)).map(([, words]) => words));
+  await end(page);
+});
