@@ -20,7 +20,8 @@ const HIDDEN: [(&str, &str); 2] = [
 ];
 
 /// Error codes for what belongs to somebody else or does not exist.
-const MISSING: [&str; 4] = [
+const MISSING: [&str; 5] = [
+    "unknown_persona",
     "unknown_room",
     "unknown_character",
     "unknown_session",
@@ -107,6 +108,7 @@ struct House<'a> {
 struct Anns {
     character: String,
     unlisted: String,
+    persona: String,
     session: String,
     /// A session that one of the operations turns into a room.
     shared_session: String,
@@ -214,7 +216,10 @@ impl<'a> House<'a> {
             .post(Caller::Admin, &path, &json!({}))
             .await
             .expect(202);
+        let wish = json!({ "name": DIARY, "description": PROMPT });
+        let persona = self.post(Caller::Ann, "/me/personas", &wish).await;
         Anns {
+            persona: persona.expect(201)["id"].as_str().unwrap().to_owned(),
             conversation: started["conversationId"].as_str().unwrap().to_owned(),
             character,
             unlisted,
@@ -239,6 +244,7 @@ impl<'a> Operation<'a> {
         let says = &document["paths"][path][method];
         let id = match path {
             "/me/sessions/{id}/invite" | "/me/sessions/{id}/characters" => &anns.shared_session,
+            _ if path.contains("/personas/") => &anns.persona,
             _ if path.contains("/rooms/") => &anns.room,
             _ if path.contains("/sessions/") => &anns.session,
             _ if path.contains("/conversations/") => &anns.conversation,
@@ -371,7 +377,7 @@ async fn walk(house: &House<'_>, world: &str, is_open: bool) {
             one.method == Method::DELETE,
             one.path.contains("/characters/"),
             !one.path.contains("{line}"),
-            one.path == "/me/rooms/{id}",
+            ["/me/rooms/{id}", "/me/personas/{id}"].contains(&one.path),
             one.name(),
         )
     });

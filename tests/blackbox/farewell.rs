@@ -14,7 +14,8 @@ use std::path::PathBuf;
 use uuid::Uuid;
 
 /// Tables with personal data, and the field of the export that holds it.
-const EXPORTED: [(&str, &str); 22] = [
+const EXPORTED: [(&str, &str); 23] = [
+    ("personas", "personas"),
     ("playthroughs", "playthroughs"),
     ("saves", "saves"),
     ("guests", "account"),
@@ -362,6 +363,10 @@ async fn nothing_is_left(town: Town) {
     let talk = zorb.say("tony-stark", "secret").await;
     ben.say("tony-stark", "secret").await;
     give_fact_and_save(&town, &zorb).await;
+    let persona = json!({ "name": "zorblalias", "description": "zorblguise" });
+    zorb.ask(Method::POST, "/me/personas", Some(persona))
+        .await
+        .expect(201);
     let title = json!({ "title": "zorbltitle" });
     let path = format!("/me/sessions/{talk}");
     let renamed = zorb.ask(Method::PATCH, &path, Some(title)).await;
@@ -421,7 +426,7 @@ async fn nothing_is_left(town: Town) {
     let all = export.to_string();
     for word in [
         "user", "name", "secret", "title", "friend", "prompt", "greeting", "like", "whisper",
-        "key", "note", "reason", "room", "table", "visit", "entry",
+        "key", "note", "reason", "room", "table", "visit", "entry", "alias", "guise",
     ] {
         assert!(
             all.contains(&format!("zorbl{word}")),

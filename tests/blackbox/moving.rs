@@ -151,7 +151,7 @@ async fn goes_on_to_its_end(api: &Api, id: &str) {
     );
 }
 
-/// Fills the tables of memory and of playthroughs, which the stored example is too old to have.
+/// Fills the tables of memory, playthroughs and personas, which the stored example is too old to have.
 fn add_memories(file: &Path) {
     let database = rusqlite::Connection::open(file).unwrap();
     for rows in [
@@ -159,6 +159,7 @@ fn add_memories(file: &Path) {
         "answer_recalls SELECT id, id, owner, world, character, 1234567, id FROM sessions",
         "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
         "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",
+        "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00' FROM accounts",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
         "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",

@@ -78,6 +78,57 @@ async fn opened_worlds_run_and_are_reopened_after_a_kill() {
 }
 
 #[tokio::test]
+async fn a_persons_characters_and_chat_partners_keep_their_names_while_their_world_is_closed() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut server, api) = up(dir.path(), &["companions"]).await;
+    let companions = &items(&api, "/api/worlds").await[0];
+    assert_eq!(companions["mayOperate"], false);
+    assert_eq!(companions["mayOperateServer"], true);
+
+    let ann = Signed::up(&api, "ann").await;
+    let ben = Signed::up(&api, "ben").await;
+    let send = async |who: &Signed, method: Method, path: &str, body: Value| {
+        let request = api.request(method, path).bearer_auth(&who.token);
+        let answer = Api::send(request.json(&body)).await;
+        assert!(answer.status.is_success(), "{path}: {}", answer.text);
+        serde_json::from_str::<Value>(&answer.text).unwrap()
+    };
+    let closed = async |api: &Api, who: &Signed| {
+        let request = api.request(Method::GET, "/me/closed-worlds");
+        let list = Api::send(request.bearer_auth(&who.token)).await.expect(200);
+        list["items"].clone()
+    };
+
+    // Ben talks with two of Ann's characters, and then she hides one of them.
+    let mut ids = Vec::new();
+    for name in ["Marla", "Nico"] {
+        let card = json!({"name": name, "system_prompt": "A sailor.", "visibility": "public"});
+        let id = send(&ann, Method::POST, "/api/characters", card).await["id"].clone();
+        send(&ben, Method::POST, "/me/sessions", json!({"character": id})).await;
+        ids.push(id);
+    }
+    let nico = format!("/api/characters/id/{}", ids[1].as_str().unwrap());
+    send(&ann, Method::PATCH, &nico, json!({"visibility": "private"})).await;
+    let tony = json!({"character": "tony-stark"});
+    let tony = send(&ben, Method::POST, "/me/sessions", tony).await["character_id"].clone();
+    assert_eq!(closed(&api, &ann).await, json!([]));
+
+    server.kill();
+    let (_server, api) = up(dir.path(), &["friends"]).await;
+    let in_companions = |characters: Value| json!([{"name": "companions", "title": companions["title"], "characters": characters}]);
+    let of_ann = json!([
+        {"id": ids[0], "name": "Marla", "own": true},
+        {"id": ids[1], "name": "Nico", "own": true},
+    ]);
+    let of_ben = json!([
+        {"id": ids[0], "name": "Marla", "own": false},
+        {"id": tony, "name": "Tony Stark", "own": false},
+    ]);
+    assert_eq!(closed(&api, &ann).await, in_companions(of_ann));
+    assert_eq!(closed(&api, &ben).await, in_companions(of_ben));
+}
+
+#[tokio::test]
 async fn a_closed_world_goes_on_from_where_it_was() {
     let dir = tempfile::tempdir().unwrap();
     let (mut server, api) = up(dir.path(), &[]).await;

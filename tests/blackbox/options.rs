@@ -25,7 +25,7 @@ pub(crate) struct OwnTalk<'a> {
 }
 
 impl<'a> OwnTalk<'a> {
-    async fn request(
+    pub(crate) async fn request(
         api: &Api,
         owner: &Guest,
         kind: &str,
@@ -70,7 +70,7 @@ impl<'a> OwnTalk<'a> {
         self.owner.ask(self.api, method, &path, body).await
     }
 
-    async fn change(&self, wish: Value) -> Answer {
+    pub(crate) async fn change(&self, wish: Value) -> Answer {
         self.ask(Method::PATCH, "", wish).await
     }
 
@@ -89,7 +89,7 @@ impl<'a> OwnTalk<'a> {
         ask(&mut socket, json!({ "content": content })).await
     }
 
-    async fn listed(&self) -> Value {
+    pub(crate) async fn listed(&self) -> Value {
         let list = self
             .owner
             .0

@@ -172,9 +172,9 @@ async fn pair_inboxes_work_on_the_embedded_bus_and_are_refused_on_kafka() {
     );
 }
 
-/// Conversations that were silent for longer than any bot here takes, before they were closed or until now, among those
-/// that this query lists.
-async fn stood_still(api: &Api, listed: &str) -> usize {
+/// Counts the active conversations that have been silent for longer than any bot here takes. Those that were closed
+/// along with their bots are left out, because they may have been silent for a long time without any loss.
+async fn standing_still(api: &Api) -> usize {
     const LONG: chrono::TimeDelta = chrono::TimeDelta::seconds(5);
     let time = |value: &Value| {
         let text = value.as_str()?;
@@ -183,14 +183,13 @@ async fn stood_still(api: &Api, listed: &str) -> usize {
     #[expect(clippy::disallowed_methods, reason = "the test's own watch")]
     let now = chrono::Utc::now().fixed_offset();
     let mut still = 0;
-    let path = format!("/api/conversations?limit=200{listed}");
-    for one in api.all(&path, "cursor").await {
+    let path = "/api/conversations?limit=200&status=ACTIVE";
+    for one in api.all(path, "cursor").await {
         let lines = api.lines(one["id"].as_str().unwrap()).await;
         let last = lines
             .last()
             .map_or(&one["createdAt"], |line| &line["createdAt"]);
-        let end = time(&one["endedAt"]).unwrap_or(now);
-        still += usize::from(end - time(last).unwrap() > LONG);
+        still += usize::from(now - time(last).unwrap() > LONG);
     }
     still
 }
@@ -262,9 +261,8 @@ async fn acknowledging_after_the_work_loses_nothing() {
         crowd.lose_some().await;
     }
     let api = crowd.server.api().await;
-    // Conversations that were closed along with their bots may have been silent for a long time before that.
     until("every conversation goes on", || async {
-        stood_still(&api, "&status=ACTIVE").await == 0
+        standing_still(&api).await == 0
     })
     .await;
     assert_eq!(crowd.messages_lost().await, 0);
@@ -275,23 +273,22 @@ async fn acknowledging_after_the_work_loses_nothing() {
 async fn acknowledging_before_the_work_loses_messages_and_counts_them() {
     const PROCESSES_MAX: usize = 10;
     let crowd = Crowd::gathered("auto").await;
-    let mut killed = 0;
-    // One may have died between two messages.
-    while crowd.messages_lost().await == 0 {
-        assert!(
-            killed < PROCESSES_MAX,
-            "{killed} were killed at work, and nothing is counted"
-        );
-        crowd.lose_some().await;
-        killed += 1;
-    }
     let api = crowd.server.api().await;
-    // A message also counts as lost if its bot was killed between answering it and recording that.
-    until("conversations stand still, and all are counted", || async {
-        let lost = crowd.messages_lost().await;
-        let still = stood_still(&api, "").await as u64;
-        eprintln!("{lost} are counted, {still} conversations stand still");
-        still > 0 && still <= lost
-    })
-    .await;
+
+    // A kill doesn't always interrupt a conversation. The process may die between two messages, or after it has answered
+    // a message and before it has recorded that, in which case the message is counted although it was not lost.
+    for _ in 0..PROCESSES_MAX {
+        crowd.lose_some().await;
+        let still = within(SOON, "all that stand still are counted", || async {
+            let still = standing_still(&api).await as u64;
+            let lost = crowd.messages_lost().await;
+            eprintln!("{lost} are counted, {still} conversations stand still");
+            (still <= lost).then_some(still)
+        })
+        .await;
+        if still > 0 {
+            return;
+        }
+    }
+    panic!("{PROCESSES_MAX} were killed at work, and no conversation stands still");
 }

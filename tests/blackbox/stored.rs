@@ -15,10 +15,12 @@
 //! From format 13 on the store remembers a retention for talks, and rosa has taken back a line whose answer is withheld.
 //! From format 14 on sven has an answer that was cut off, and a summary has been paid from its own share.
 //! From format 15 on tilda has a save with a given fact and a story's date, and has played on after it.
+//! From format 16 on ulla has a persona with a picture, as which she sits in a room and in a chat that she imported.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
 use parlor_blackbox::{Api, Server, Signed, Socket, command, ended, until};
+use parlor_ports::data_format::DATA_FORMAT;
 use reqwest::Method;
 use serde_json::json;
 use std::fs::{self, File};
@@ -73,6 +75,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 15 {
         tildas_save_loads(&api).await;
     }
+    if number_of(format) >= 16 {
+        ullas_persona_and_import_are_there(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -82,7 +87,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
 
 #[tokio::test]
 async fn a_store_of_every_data_format_opens_without_loss() {
-    for number in 1..=15 {
+    let next = stored(&format!("format-{}.db.gz", DATA_FORMAT + 1));
+    assert!(!next.exists(), "raise DATA_FORMAT along with a new example");
+    for number in 1..=DATA_FORMAT {
         let format = &format!("format-{number}");
         opens_whole(&unpacked(format), format).await;
     }
@@ -186,6 +193,21 @@ async fn svens_answer_is_truncated(api: &Api) {
     let chat = text(&get("/me/sessions").await["items"][0]["id"]);
     let lines = &get(&format!("/me/sessions/{chat}/messages")).await["items"];
     assert_eq!(lines[1]["truncated"], true, "{lines}");
+}
+
+async fn ullas_persona_and_import_are_there(api: &Api) {
+    let ulla = signed_in(api, "ulla").await;
+    let get = async |path: &str| ulla.get(api, path).await.expect(200);
+    let persona = &get("/me/personas").await["items"][0];
+    assert_eq!(persona["description"], "A smuggler.");
+    let picture = ulla.get(api, &text(&persona["picture"])).await;
+    assert_eq!(picture.header("content-type"), "image/jpeg");
+
+    assert_eq!(get("/me/rooms").await["items"][0]["persona"], persona["id"]);
+    let chat = &get("/me/sessions").await["items"][0];
+    assert_eq!(chat["persona"], persona["id"]);
+    let lines = get(&format!("/me/sessions/{}/messages", text(&chat["id"]))).await;
+    assert_eq!(lines["items"][0]["timestamp"], "2024-06-05T15:12:07Z");
 }
 
 async fn tildas_save_loads(api: &Api) {
