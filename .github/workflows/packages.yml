@@ -1,7 +1,7 @@
 # Builds the packages of docs/install.md on a tag, and attaches them with their checksums to its release.
 #
-# Not tried on GitHub. The commands of the job for Linux on x86-64 have been run on Debian; the ARM and Mac jobs, the
-# upload and the release have not.
+# Not tried on GitHub. The commands of the job for Linux on x86-64 have been run on Debian; the ARM, Mac and Windows
+# jobs, the upload and the release have not.
 name: packages
 
 on:
@@ -55,9 +55,38 @@ jobs:
           path: target/packages/
           if-no-files-found: error
 
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 120
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - name: Take the Rust that Cargo.toml names
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal
+          rustup default "$version"
+      - name: Build parlor.exe, with the C runtime linked in
+        run: cargo build --profile dist --locked --package parlor
+        env:
+          RUSTFLAGS: -C target-feature=+crt-static
+      - run: python deploy/packages/pack.py --binary target/dist/parlor.exe
+      - name: Unpack the zip outside the checkout, and run it
+        run: python deploy/packages/try_windows.py target/packages/parlor-*-windows-x86_64.zip
+      - uses: actions/upload-artifact@v7
+        with:
+          name: windows
+          path: target/packages/
+          if-no-files-found: error
+
   release:
     if: github.ref_type == 'tag'
-    needs: [test, build]
+    needs: [test, build, windows]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

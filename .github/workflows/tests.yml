@@ -1,5 +1,5 @@
-# Lint, `make test` and `make test-containers` for every pull request; the long run weekly, and before a release
-# (packages.yml calls it).
+# Lint, `make test`, `make test-containers` and the tests on Windows for every pull request; the long run weekly, and
+# before a release (packages.yml calls it).
 #
 # Not tried on GitHub. The first job runs as root in Debian, where `make test` installs what it needs.
 name: tests
@@ -42,6 +42,24 @@ jobs:
           rustup component add clippy rustfmt
       - run: make needs lint
       - run: make ${{ github.event_name == 'pull_request' && 'test' || 'test-long' }}
+
+  # The black-box tests and the benchmarks need Unix. Tests that need servers are ignored.
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 120
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6
+      - name: Take the Rust that Cargo.toml names
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal --component clippy
+          rustup default "$version"
+      - run: cargo clippy --locked --workspace --exclude parlor-blackbox --exclude parlor-bench --all-targets -- -D warnings
+      - if: ${{ !cancelled() }}
+        run: cargo test --locked --workspace --exclude parlor-blackbox --exclude parlor-bench --no-fail-fast
 
   # Builds the image, and runs every Compose file with the official images of the servers.
   containers:

@@ -1,12 +1,16 @@
-"""Files of a package, and reproducible tar archives of them: the same whoever builds them, wherever and whenever."""
+"""Files of a package, and reproducible archives of them: the same whoever builds them, wherever and whenever."""
 
 import io
 import tarfile
+import time as clock
+import zipfile
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+# Marks the attributes of a zip entry as a Unix mode. The default depends on the system that writes it.
+ZIP_UNIX = 3
 
 
 @dataclass(frozen=True)
@@ -42,6 +46,18 @@ def archive(files: Iterable[File], time: int, prefix: str = "") -> bytes:
             else:
                 entry.size = len(file.content)
                 tar.addfile(entry, io.BytesIO(file.content))
+    return packed.getvalue()
+
+
+def zipped(files: Iterable[File], time: int, level: int, prefix: str = "") -> bytes:
+    """A zip of regular files, in the order given."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as zip_file:
+        for file in files:
+            entry = zipfile.ZipInfo(prefix + file.path, clock.gmtime(time)[:6])
+            entry.create_system = ZIP_UNIX
+            entry.external_attr = (0o100000 | file.mode) << 16
+            zip_file.writestr(entry, file.content or b"", zipfile.ZIP_DEFLATED, level)
     return packed.getvalue()
 
 

@@ -16,7 +16,7 @@ OWN = ("LICENSE-MIT", "LICENSE-APACHE")
 LIBRARIES = "LICENSES-OF-LIBRARIES.txt"
 NAMES = (*OWN, LIBRARIES)
 FEATURES = "kafka-tls-static"
-SYSTEMS = {"linux": "unknown-linux-gnu", "macos": "apple-darwin"}
+SYSTEMS = {"linux": "unknown-linux-gnu", "macos": "apple-darwin", "windows": "pc-windows-msvc"}
 PAGE = ("licences.md", "licences-fonts.txt")
 TEXT = re.compile(r"(un)?licen[cs]es?\b|copying|copyright|notice", re.IGNORECASE)
 CODE = (".c", ".h", ".html", ".json", ".pl", ".py", ".rs", ".sh", ".toml")
@@ -55,6 +55,7 @@ def of_libraries(platform: str) -> bytes:
 
 def libraries(platform: str) -> list[dict[str, Any]]:
     """The packages whose code is in the program: not those that only help to build it."""
+    # Cargo reports one set of features for all systems, so the list for Windows also names Kafka's libraries.
     command = ["cargo", "metadata", "--locked", "--format-version=1", f"--features=parlor/{FEATURES}"]
     command.append(f"--filter-platform={platform}")
     told = json.loads(subprocess.run(command, check=True, capture_output=True, cwd=ROOT).stdout)

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import licences
 import program
-from contents import ROOT, archive, from_disk
+from contents import ROOT, archive, from_disk, zipped
 from deb import deb
 from image import image
 from program import Program
@@ -33,18 +33,29 @@ def main() -> None:
         version = tomllib.load(manifest)["workspace"]["package"]["version"]
     given.out.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        stripped = Path(scratch, "parlor")
-        subprocess.run(["strip", "-S", "-o", stripped, given.binary], check=True)
-        packages = pack(program.read(stripped), version, given.quick)
+        packages = pack(program.read(stripped(given.binary, Path(scratch))), version, given.quick)
     for name, content in packages:
         (given.out / name).write_bytes(content)
         print(f"{given.out / name} ({len(content) / 1e6:.0f} MB)")
+
+
+def stripped(binary: Path, scratch: Path) -> Path:
+    """The program without debugging information. One for Windows is left as cargo made it: `strip` may not know it."""
+    if binary.suffix == ".exe":
+        return binary
+    copy = scratch / "parlor"
+    subprocess.run(["strip", "-S", "-o", copy, binary], check=True)
+    return copy
 
 
 def pack(binary: Program, version: str, quick: bool) -> list[tuple[str, bytes]]:
     time = moment()
     level = 1 if quick else 9
     name = f"parlor-{version}-{binary.system}-{binary.machine}"
+    if binary.system == "windows":
+        files = [from_disk("parlor.exe", binary.file, 0o755), *licences.files(binary)]
+        return [(f"{name}.zip", zipped(files, time, level, f"{name}/"))]
+
     files = [from_disk("parlor", binary.file, 0o755), *licences.files(binary)]
     packages = [
         (f"{name}.tar.gz", gzip.compress(archive(files, time, f"{name}/"), level, mtime=0)),

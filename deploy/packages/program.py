@@ -18,6 +18,11 @@ LIBC = {
 }
 ELF_MACHINES = {62: "x86_64", 183: "aarch64"}
 MACH_O_MACHINES = {0x01000007: "x86_64", 0x0100000C: "arm64"}
+PE_MACHINES = {0x8664: "x86_64", 0xAA64: "arm64"}
+# The compilers' runtime libraries, which Windows itself doesn't have.
+RUNTIME_DLL = re.compile(
+    rb"(?:vcruntime\d|msvcp\d|libgcc_s_|libwinpthread-|libstdc\+\+-)[\w-]*\.dll(?=\0)", re.IGNORECASE
+)
 LC_VERSION_MIN_MACOSX = 0x24
 LC_BUILD_VERSION = 0x32
 
@@ -26,11 +31,11 @@ LC_BUILD_VERSION = 0x32
 class Program:
     file: Path
     system: str
-    """`linux` or `macos`."""
+    """`linux`, `macos` or `windows`."""
     machine: str
     """As `uname -m` says it."""
     oldest: tuple[int, int]
-    """The oldest glibc, or the oldest macOS, that it runs with."""
+    """The oldest glibc, or the oldest macOS, that it runs with; (0, 0) for Windows."""
     libraries: frozenset[str]
     """Shared libraries that it needs besides the C library; on Linux alone."""
 
@@ -41,7 +46,9 @@ def read(file: Path) -> Program:
         return linux(file, ELF_MACHINES[struct.unpack_from("<H", head, 18)[0]])
     if head.startswith(b"\xcf\xfa\xed\xfe"):
         return Program(file, "macos", MACH_O_MACHINES[struct.unpack_from("<I", head, 4)[0]], macos(head), frozenset())
-    raise SystemExit(f"{file} is neither a program for Linux nor one for macOS")
+    if head.startswith(b"MZ"):
+        return windows(file)
+    raise SystemExit(f"{file} is not a program for Linux, macOS or Windows")
 
 
 def linux(file: Path, machine: str) -> Program:
@@ -49,6 +56,15 @@ def linux(file: Path, machine: str) -> Program:
     needed = set(re.findall(r"^\s+NEEDED\s+(\S+)", said, re.MULTILINE))
     versions = [(int(major), int(minor)) for major, minor in re.findall(r"\bGLIBC_(\d+)\.(\d+)", said)]
     return Program(file, "linux", machine, max(versions), frozenset(needed - LIBC))
+
+
+def windows(file: Path) -> Program:
+    """Refuses a program that would start only where a compiler's runtime is installed, as it is on a build machine."""
+    content = file.read_bytes()
+    if runtime := RUNTIME_DLL.search(content):
+        raise SystemExit(f"{file} needs {runtime[0].decode()}: build it with RUSTFLAGS='-C target-feature=+crt-static'")
+    header = struct.unpack_from("<I", content, 0x3C)[0]
+    return Program(file, "windows", PE_MACHINES[struct.unpack_from("<H", content, header + 4)[0]], (0, 0), frozenset())
 
 
 def macos(head: bytes) -> tuple[int, int]:

@@ -2,12 +2,9 @@
 
 import base64
 import hashlib
-import io
-import time as clock
-import zipfile
 
 import licences
-from contents import ROOT, File, from_disk
+from contents import ROOT, File, from_disk, zipped
 from program import Program
 
 METADATA = """\
@@ -37,14 +34,7 @@ def wheel(program: Program, version: str, time: int, level: int) -> tuple[str, b
     ]
     record = "".join(f"{file.path},sha256={digest(file)},{len(file.content or b'')}\n" for file in files)
     files.append(File(f"{about}/RECORD", f"{record}{about}/RECORD,,\n".encode()))
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=level) as archive:
-        for file in files:
-            entry = zipfile.ZipInfo(file.path, clock.gmtime(time)[:6])
-            entry.external_attr = (0o100000 | file.mode) << 16
-            entry.compress_type = zipfile.ZIP_DEFLATED
-            archive.writestr(entry, file.content or b"", compresslevel=level)
-    return f"parlor-{version}-{tag}.whl", packed.getvalue()
+    return f"parlor-{version}-{tag}.whl", zipped(files, time, level)
 
 
 def platform(program: Program) -> str:
