@@ -8,7 +8,7 @@ resources:
 images:
   - name: parlor
     newName: ACCOUNT.dkr.ecr.REGION.amazonaws.com/parlor
-    newTag: v0.1.0
+    newTag: v0.2.0
 patches:
   - target:
       kind: StatefulSet

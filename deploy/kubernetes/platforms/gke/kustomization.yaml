@@ -9,7 +9,7 @@ resources:
 images:
   - name: parlor
     newName: REGION-docker.pkg.dev/PROJECT/parlor/parlor
-    newTag: v0.1.0
+    newTag: v0.2.0
 patches:
   - target:
       kind: StatefulSet
