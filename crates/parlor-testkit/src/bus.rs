@@ -124,6 +124,7 @@ macro_rules! bus_foreign_conformance {
             a_note_reaches_whoever_listens_there
             a_world_belongs_to_one_store
             an_inbox_with_only_a_route_is_created_by_its_consumer_and_not_by_a_sender
+            an_inbox_that_is_forgotten_during_a_publish_is_reported_as_missing
         }
     };
 }
@@ -885,6 +886,30 @@ pub async fn an_inbox_with_only_a_route_is_created_by_its_consumer_and_not_by_a_
     })
     .await;
     assert_eq!(ids_of(&take(&mut *subscription, 1).await), stage.ids(0..1));
+}
+
+/// A process may learn that a bot has left while a message to that bot is still in flight.
+pub async fn an_inbox_that_is_forgotten_during_a_publish_is_reported_as_missing(
+    stage: &BusUnderTest,
+) {
+    let mut others = stage.topology();
+    let of_ross = Topology {
+        inboxes: vec![others.inboxes.remove(0)],
+        ..stage.topology()
+    };
+    stage.bus.declare(&others).await.expect("it is declared");
+    stage.bus.add_routes(&of_ross).await.expect("it is added");
+
+    let batch = [stage.outgoing("ross", 0)];
+    let publishing = within("publishing", stage.bus.publish(&batch));
+    // The futures are polled in order, so the inbox is forgotten as soon as the publish waits for the broker.
+    let forgetting = async { stage.bus.forget(&stage.world, &[stage.inbox("ross")]) };
+    let (mut sent, ()) = futures::future::join(publishing, forgetting).await;
+
+    let error = sent.remove(0).expect_err("the inbox was never created");
+    assert!(!error.is_retryable(), "{error}");
+    assert!(error.to_string().contains("does not exist"), "{error}");
+    assert!(!stage.status("ross").await.exists);
 }
 
 /// Subscribing to an undeclared inbox is a mistake that retrying can't fix.

@@ -69,11 +69,11 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
         key: route.key.clone(),
         message: wire::encode(&batch[*at].envelope),
     };
-    let is_transient = |at: usize| core.topologies.lock().is_transient(&batch[at].inbox);
+    let is_permanent = |at: usize| core.topologies.lock().is_permanent(&batch[at].inbox);
     let outcomes = match core.connection().await {
         Ok(connection) => {
             let outgoing = routes.iter().map(encode).collect();
-            let may_redeclare = |sent: usize| !is_transient(routes[sent].0);
+            let may_redeclare = |sent: usize| is_permanent(routes[sent].0);
             send_or_redeclare(core, &connection, outgoing, may_redeclare).await
         }
         Err(error) => vec![PublishResult::Failed(error); routes.len()],
@@ -82,7 +82,7 @@ pub(super) async fn publish(core: &AmqpState, batch: &[OutgoingEnvelope]) -> Vec
     for ((at, _), sent) in routes.into_iter().zip(outcomes) {
         results[at] = match sent {
             PublishResult::Confirmed => Ok(()),
-            PublishResult::Unroutable if is_transient(at) => Err(absent(&batch[at].inbox)),
+            PublishResult::Unroutable if !is_permanent(at) => Err(absent(&batch[at].inbox)),
             PublishResult::Unroutable => Err(unroutable(&batch[at].inbox)),
             PublishResult::Failed(error) => Err(error),
         };

@@ -81,8 +81,10 @@ impl Topologies {
         self.remember(topology);
     }
 
-    pub(super) fn is_transient(&self, inbox: &str) -> bool {
-        self.transient.contains(inbox)
+    /// Whether a sender should create this inbox again if it is missing. That is not so for a transient inbox, nor
+    /// for one that has been forgotten, which can happen while a message to it is in flight.
+    pub(super) fn is_permanent(&self, inbox: &str) -> bool {
+        self.routes.contains_key(inbox) && !self.transient.contains(inbox)
     }
 
     /// The topologies to declare again when something is missing. Of the transient inboxes, they contain only those
@@ -92,7 +94,7 @@ impl Topologies {
         let mut all = self.all.clone();
         for topology in &mut all {
             topology.inboxes.retain(|binding| {
-                !self.is_transient(&binding.inbox) || consumed.contains(&binding.inbox)
+                self.is_permanent(&binding.inbox) || consumed.contains(&binding.inbox)
             });
         }
         all

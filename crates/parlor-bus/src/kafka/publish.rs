@@ -62,14 +62,16 @@ pub(super) async fn send(
     }
 
     let producer = core.producer();
+    // This is looked up before sending, because the inbox may be forgotten while the record is in flight.
+    let is_transient = |topic: &str| core.topics.lock().is_transient(topic);
     let waiting: Vec<_> = outgoing
         .iter()
-        .map(|s| (s.topic, enqueue(&producer, s)))
+        .map(|s| (s.topic, is_transient(s.topic), enqueue(&producer, s)))
         .collect();
 
     let mut results = Vec::with_capacity(waiting.len());
     let mut missing = HashSet::new();
-    for (topic, waiting) in waiting {
+    for (topic, is_transient, waiting) in waiting {
         let outcome = match waiting {
             Ok(delivery) => match delivery.await {
                 Ok(Ok(_)) => Ok(()),
@@ -82,7 +84,7 @@ pub(super) async fn send(
             use RDKafkaErrorCode as Code;
             let code = error.rdkafka_error_code();
             if let Some(Code::UnknownTopic | Code::UnknownTopicOrPartition) = code {
-                if core.topics.lock().is_transient(topic) {
+                if is_transient {
                     return absent(topic);
                 }
                 missing.insert(topic);
