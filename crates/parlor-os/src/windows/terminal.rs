@@ -21,8 +21,13 @@ pub fn has_escape_sequences() -> bool {
     }
 
     static ARE_ON: LazyLock<bool> =
-        LazyLock::new(|| turn_on(&io::stdout()) && turn_on(&io::stderr()));
+        LazyLock::new(|| !is_wine() && turn_on(&io::stdout()) && turn_on(&io::stderr()));
     *ARE_ON
+}
+
+/// Wine's console accepts the mode for escape sequences, but prints them as text.
+fn is_wine() -> bool {
+    std::env::var_os("WINECONFIGDIR").is_some()
 }
 
 /// A shell that had started this process would be attached to the console too.
