@@ -5,7 +5,7 @@ use anyhow::Context;
 use parlor_dialect::llm::ModelSpec;
 use parlor_experiments::Study;
 use parlor_import::network::EdgeList;
-use parlor_model::world::check::{FileProblem, FileProblems};
+use parlor_model::world::check::{FileProblem, FileProblems, with_slashes};
 use parlor_server::trial_world::openings;
 use parlor_server::worlds::{read_inside, read_text};
 use std::cell::RefCell;
@@ -118,7 +118,7 @@ fn check(path: &Path) -> anyhow::Result<Result<(Study, Inputs), FileProblems>> {
 
     let named = RefCell::new(Vec::new());
     let read = |file: &str| {
-        let bytes = read_inside(dir, file)?;
+        let bytes = read_inside(dir, &with_slashes(file))?;
         named.borrow_mut().push((file.to_owned(), bytes.clone()));
         Ok(bytes)
     };

@@ -128,6 +128,22 @@ fn a_run_first_prints_a_summary_of_the_imported_graph() {
 }
 
 #[test]
+fn an_experiment_with_windows_paths_and_line_ends_is_read_on_every_system() {
+    let dir = dir();
+    let source = "[experiment]\r\nname = 'small'\r\nhours = 2\r\n\
+                  [follows]\r\nkind = 'edges'\r\nfile = '.\\data\\edges.csv'\r\n";
+    fs::write(dir.path().join("small.toml"), source).unwrap();
+    fs::create_dir(dir.path().join("data")).unwrap();
+    let edges = "from,to\r\nann,bo\r\nbo,cy\r\n";
+    fs::write(dir.path().join("data/edges.csv"), edges).unwrap();
+
+    let output = parlor(dir.path(), &["experiment", "run", "small.toml"]);
+    assert!(output.status.success(), "{}", text(&output.stderr));
+    let said = text(&output.stdout);
+    assert!(said.starts_with("3 accounts, 2 follows"), "{said}");
+}
+
+#[test]
 fn an_invalid_experiment_is_reported_and_nothing_is_written() {
     let dir = dir();
     fs::write(dir.path().join("secret.csv"), "a,b\n").unwrap();
