@@ -2,7 +2,7 @@
 //! other crate has to ask which system it runs on.
 //!
 //! - [`private`]: files that only their owner may access.
-//! - [`files`]: locks, free space, and the names that a file may have.
+//! - [`files`]: locks, renaming, free space, and the names that a file may have.
 //! - [`process`]: this process, its environment, and the programs that it starts.
 //! - [`signals`]: requests to stop.
 //! - [`terminal`]: standard input and output.
@@ -80,6 +80,27 @@ mod tests {
         files::rename_and_unlock(held, &next, &path).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"new");
         assert!(lock(&path).is_some());
+    }
+
+    #[test]
+    fn a_file_can_be_replaced_while_another_thread_keeps_reading_it() {
+        let dir = tempfile::tempdir().unwrap();
+        let [path, next] = ["draft", "next"].map(|name| dir.path().join(name));
+        fs::write(&path, "0").unwrap();
+
+        std::thread::scope(|scope| {
+            let writer = scope.spawn(|| {
+                for version in 1..=50 {
+                    fs::write(&next, version.to_string()).unwrap();
+                    files::rename(&next, &path).unwrap();
+                }
+            });
+            while !writer.is_finished() {
+                // Only the writer's success matters here.
+                let _ = fs::read(&path);
+            }
+        });
+        assert_eq!(fs::read(&path).unwrap(), b"50");
     }
 
     #[test]

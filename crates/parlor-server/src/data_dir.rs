@@ -49,7 +49,7 @@ pub(crate) fn replace_file(path: &Path, text: &str) -> io::Result<()> {
     let replaced = private::create(&part).and_then(|mut file| {
         writeln!(file, "{text}")?;
         file.sync_all()?;
-        fs::rename(&part, path)
+        parlor_os::files::rename(&part, path)
     });
 
     if replaced.is_err() {

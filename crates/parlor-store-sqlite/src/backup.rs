@@ -71,7 +71,8 @@ fn save_before_upgrade(connection: &Connection, version: usize) {
     let copy = format!("{file}.schema-{version}.backup");
     let part = PathBuf::from(format!("{copy}.{}.part", std::process::id()));
 
-    match save(connection, Path::new(file), &part).and_then(|()| Ok(std::fs::rename(&part, &copy)?))
+    match save(connection, Path::new(file), &part)
+        .and_then(|()| Ok(parlor_os::files::rename(&part, Path::new(&copy))?))
     {
         Ok(()) => tracing::warn!(
             "upgrading the store. A copy that the earlier version can open is at '{copy}': delete it when you no \

@@ -1,4 +1,4 @@
-//! Locks, free space, and the names that a file may have.
+//! Locks, renaming, free space, and the names that a file may have.
 
 use rustix::fs::{Access, access, statvfs};
 use std::fs::{self, File, OpenOptions, TryLockError};
@@ -49,6 +49,14 @@ fn locked(file: File) -> Option<File> {
         // Some network file systems have no locks, which is no reason to refuse.
         Ok(()) | Err(TryLockError::Error(_)) => Some(file),
     }
+}
+
+/// Renames a file or directory, and replaces a file at `to`. On Windows this may wait a moment for other readers.
+///
+/// # Errors
+/// The same as `std::fs::rename`.
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)
 }
 
 /// Renames a file and closes `held`, which is the file at either of the two paths.

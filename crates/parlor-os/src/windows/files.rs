@@ -1,4 +1,4 @@
-//! Locks, free space, and the names that a file may have.
+//! Locks, renaming, free space, and the names that a file may have.
 
 use super::{succeeded, wide};
 use crate::is_forbidden_on_windows;
@@ -7,13 +7,17 @@ use std::io;
 use std::os::windows::fs::OpenOptionsExt;
 use std::path::{Component, Path};
 use std::ptr::null_mut;
-use windows_sys::Win32::Foundation::ERROR_SHARING_VIOLATION;
+use std::time::{Duration, Instant};
+use windows_sys::Win32::Foundation::{ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION};
 use windows_sys::Win32::Storage::FileSystem::{
     FILE_FLAG_DELETE_ON_CLOSE, FILE_SHARE_DELETE, FILE_SHARE_READ, GetDiskFreeSpaceExW,
 };
 
 /// Windows can't lock a directory, so this file in it is locked instead.
 const DIRECTORY_LOCK_FILE: &str = ".parlor.lock";
+/// How long a rename waits for a file that is in use, and how often it tries meanwhile.
+const RENAME_PATIENCE: Duration = Duration::from_secs(2);
+const RENAME_PAUSE: Duration = Duration::from_millis(5);
 
 pub fn check_name(path: &Path) -> io::Result<()> {
     let names = path.components().filter_map(|part| match part {
@@ -72,10 +76,28 @@ pub fn open_locked(path: &Path, options: &mut OpenOptions) -> io::Result<Option<
     }
 }
 
+/// Windows may refuse while anybody has one of the files open: another thread, an editor or a virus scanner.
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    let is_in_use = |error: &io::Error| {
+        let code = error.raw_os_error().map(i32::cast_unsigned);
+        matches!(code, Some(ERROR_ACCESS_DENIED | ERROR_SHARING_VIOLATION))
+    };
+
+    let began = Instant::now();
+    loop {
+        match fs::rename(from, to) {
+            Err(error) if is_in_use(&error) && began.elapsed() < RENAME_PATIENCE => {
+                std::thread::sleep(RENAME_PAUSE);
+            }
+            renamed => return renamed,
+        }
+    }
+}
+
 /// Not every file system can replace a file that is open, so it is closed first.
 pub fn rename_and_unlock(held: File, from: &Path, to: &Path) -> io::Result<()> {
     drop(held);
-    fs::rename(from, to)
+    rename(from, to)
 }
 
 pub struct DirectoryLock {

@@ -139,7 +139,7 @@ impl OwnWorlds {
             file.write_all(bytes)?;
             file.sync_all()?;
         }
-        fs::rename(unfinished, self.dir.join(name.as_str()))
+        parlor_os::files::rename(&unfinished, &self.dir.join(name.as_str()))
     }
 
     /// Moves a world's files aside, where the operator can still find them.
@@ -147,9 +147,9 @@ impl OwnWorlds {
         let removed = self.dir.join(REMOVED);
         private::create_dir(&removed)?;
         self.readings.lock().remove(name);
-        fs::rename(
-            self.dir.join(name.as_str()),
-            removed.join(format!("{name}-{}", now.format("%Y%m%d-%H%M%S%.3f"))),
+        parlor_os::files::rename(
+            &self.dir.join(name.as_str()),
+            &removed.join(format!("{name}-{}", now.format("%Y%m%d-%H%M%S%.3f"))),
         )
     }
 }

@@ -192,7 +192,7 @@ impl ScratchFile {
             .write(true)
             .open(&self.0)
             .and_then(|file| file.sync_all())
-            .and_then(|()| fs::rename(&self.0, path));
+            .and_then(|()| parlor_os::files::rename(&self.0, path));
         renamed.with_context(|| unwritable(path))
     }
 }

@@ -126,7 +126,7 @@ impl ReplayContext<'_> {
             record_and_print(change);
         };
         player.replay(&runner, clock, &playback, note).await?;
-        std::fs::rename(&new_file, file).with_context(context)?;
+        parlor_os::files::rename(&new_file, file).with_context(context)?;
 
         let runner = self.speaking(header.seed, &said, Some(&listener))?;
         Ok(player.go_on(&runner, clock, record_and_print).await?)

@@ -227,7 +227,7 @@ pub(super) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
         file.write_all(bytes)?;
         permissions.map_or(Ok(()), |permissions| file.set_permissions(permissions))?;
         file.sync_all()?;
-        fs::rename(&part, &path)
+        parlor_os::files::rename(&part, &path)
     });
     if written.is_err() {
         // The temporary file may not have been created.

@@ -94,7 +94,7 @@ fn write(path: &Path, bytes: &[u8]) -> anyhow::Result<()> {
     let written = parlor_os::files::check_name(path)
         .and_then(|()| std::fs::File::create_new(&part))
         .and_then(|mut file| file.write_all(bytes).and_then(|()| file.sync_all()))
-        .and_then(|()| std::fs::rename(&part, path));
+        .and_then(|()| parlor_os::files::rename(&part, path));
     if let Err(error) = written {
         if error.kind() != ErrorKind::AlreadyExists {
             let _ = std::fs::remove_file(&part);

@@ -89,7 +89,8 @@ pub(super) async fn run(
         return files.refuse_to_replace();
     }
     let part = files.world.with_added_extension("part");
-    let written = fs::write(&part, &text).and_then(|()| fs::rename(&part, &files.world));
+    let written =
+        fs::write(&part, &text).and_then(|()| parlor_os::files::rename(&part, &files.world));
     written.with_context(|| unwritable(&files.world))?;
     files.draft.mark_written(&mut draft)?;
 
