@@ -38,7 +38,8 @@ impl Write for &LogFile {
         let path = self.path.lock();
         let bytes = path.metadata().map_or(0, |file| file.len());
         if bytes > 0 && bytes + line.len() as u64 > self.bytes_max / 2 {
-            fs::rename(&*path, path.with_added_extension("1"))?;
+            // Windows refuses this while another program reads the log. The line is kept, and the next one tries again.
+            let _ = fs::rename(&*path, path.with_added_extension("1"));
         }
         open(&path)?.write_all(line).map(|()| line.len())
     }
@@ -69,6 +70,21 @@ mod tests {
         assert_eq!(
             read("parlor.log.1") + &read("parlor.log"),
             "line 196\nline 197\nline 198\n"
+        );
+    }
+
+    #[test]
+    fn no_line_is_lost_while_the_log_cannot_be_renamed() {
+        let dir = tempfile::tempdir().unwrap();
+        let path = dir.path().join("parlor.log");
+        fs::create_dir(dir.path().join("parlor.log.1")).unwrap();
+        let log = LogFile::new(&path, 20).unwrap();
+        for line in ["line 100\n", "line 101\n", "line 102\n"] {
+            (&log).write_all(line.as_bytes()).unwrap();
+        }
+        assert_eq!(
+            fs::read_to_string(path).unwrap(),
+            "line 100\nline 101\nline 102\n"
         );
     }
 }
