@@ -1,6 +1,7 @@
 //! What commands share: printing, progress, exit statuses, and reading a server's live events.
 
 pub mod bar;
+pub mod http;
 pub mod output;
 pub mod reader;
 pub mod render;

@@ -51,7 +51,7 @@ impl ApiClient {
             .ok()
             .filter(|base| matches!(base.scheme(), "http" | "https"))
             .with_context(|| format!("'{url}' is not a URL like http://127.0.0.1:8000"))?;
-        let client = Client::builder()
+        let client = parlor_console::http::client_for(url)
             .connect_timeout(ANSWER_TIME_MAX)
             .read_timeout(SILENCE_MAX)
             .build()?;

@@ -10,6 +10,7 @@ mod webhooks;
 
 use crate::running_worlds::{DEFAULT_WORLD, RunningWorlds};
 use parlor_console::ExitStatus;
+use parlor_console::http::client_for;
 use parlor_console::output::say;
 use parlor_console::render::{Terminal, minute};
 use parlor_model::world::InboxKind;
@@ -468,7 +469,7 @@ fn readers(world: &World) -> String {
 
 async fn gateway(url: &str) -> Finding {
     let ready = format!("{}/ready", url.trim_end_matches('/'));
-    let client = reqwest::Client::builder().timeout(ANSWER_WITHIN).build();
+    let client = client_for(url).timeout(ANSWER_WITHIN).build();
     match async { client?.get(&ready).send().await }.await {
         Ok(response) if response.status().is_success() => {
             Finding::good("gateway", format!("{url} is ready"))

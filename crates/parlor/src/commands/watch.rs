@@ -5,6 +5,7 @@ use crate::short_id;
 use anyhow::{Context, bail};
 use futures::StreamExt;
 use parlor_console::ExitStatus;
+use parlor_console::http::client_for;
 use parlor_console::output::say;
 use parlor_console::reader;
 use parlor_console::render::Terminal;
@@ -84,9 +85,8 @@ async fn full_id(url: &str, text: &str) -> anyhow::Result<ConversationId> {
     }
 
     let latest = format!("{}/api/conversations?limit=200", url.trim_end_matches('/'));
-    let answer = reqwest::get(&latest)
-        .await
-        .with_context(|| no_server(url))?;
+    let answer = client_for(url).build()?.get(&latest).send().await;
+    let answer = answer.with_context(|| no_server(url))?;
     let mut found = answer.error_for_status()?.json::<Latest>().await?.items;
     found.retain(|one| short_id::could_be_id(text) && short_id::has_prefix(one.id, text));
     Ok(short_id::single_match(text, found)?.id)
@@ -119,7 +119,8 @@ impl WatchTarget {
             return Ok(true);
         }
 
-        let mut request = reqwest::Client::new().get(&self.url).query(&self.query);
+        let client = client_for(&self.url).build()?;
+        let mut request = client.get(&self.url).query(&self.query);
         if let Some(id) = &self.last_id {
             request = request.header("last-event-id", id);
         }

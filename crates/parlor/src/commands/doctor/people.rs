@@ -4,6 +4,7 @@
 use super::roles::RunningRoles;
 use super::{ANSWER_WITHIN, DoctorArgs, Finding};
 use chrono::{DateTime, Utc};
+use parlor_console::http::client_for;
 use parlor_gateway::GrpcCourier;
 use parlor_gateway::auth::issuer_addresses::describe_change;
 use parlor_gateway::auth::{TokenError, Verifier};
@@ -38,7 +39,7 @@ pub(super) async fn findings(
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     let token = args.token.as_deref();
-    let client = match Client::builder().timeout(ANSWER_WITHIN).build() {
+    let client = match client_for(url).timeout(ANSWER_WITHIN).build() {
         Ok(client) => client,
         Err(error) => return vec![Finding::bad("auth", error, "see the message")],
     };

@@ -7,13 +7,13 @@ mod report;
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_console::ExitStatus;
+use parlor_console::http::{client_for, is_this_machine};
 use parlor_console::output::say;
 use parlor_server::ids::random_id;
 use readers::ReaderPool;
 use report::LoadCounters;
 use reqwest::{Client, Url};
 use serde_json::Value;
-use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Semaphore;
@@ -60,16 +60,6 @@ pub(crate) struct LoadArgs {
     json: bool,
 }
 
-/// Bypasses the environment's proxy if the server is on this machine, so that the load stays local.
-fn client_for(base: &Url) -> reqwest::ClientBuilder {
-    let client = Client::builder();
-    if is_this_machine(base) {
-        client.no_proxy()
-    } else {
-        client
-    }
-}
-
 /// Runs the load test. The exit status shows problems if a request failed or a conversation did not end.
 pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus> {
     let base: Url = url
@@ -82,7 +72,7 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         );
     }
 
-    let client = client_for(&base)
+    let client = client_for(url)
         .timeout(ANSWER_WITHIN)
         .pool_max_idle_per_host(args.at_once.into())
         .build()?;
@@ -100,16 +90,6 @@ pub(crate) async fn run(args: &LoadArgs, url: &str) -> anyhow::Result<ExitStatus
         report.print()?;
     }
     Ok(ExitStatus::success_if(report.is_success()))
-}
-
-/// Accepts only hosts that are certain to be this machine.
-fn is_this_machine(url: &Url) -> bool {
-    let host = url.host_str().unwrap_or_default();
-    let bare = host.trim_start_matches('[').trim_end_matches(']');
-    host.eq_ignore_ascii_case("localhost")
-        || bare
-            .parse::<IpAddr>()
-            .is_ok_and(|address| address.to_canonical().is_loopback())
 }
 
 async fn start_all(client: &Client, base: &Url, args: &LoadArgs) -> anyhow::Result<LoadCounters> {
@@ -176,35 +156,5 @@ async fn start_one(request: reqwest::RequestBuilder) -> Result<String, String> {
             status.as_u16(),
             body["code"].as_str().unwrap_or("without a reason")
         )),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_loopback_addresses_count_as_this_machine() {
-        let here = |url: &str| is_this_machine(&url.parse().unwrap());
-        for url in [
-            "http://localhost:8000",
-            "http://LOCALHOST",
-            "http://127.0.0.1:1",
-            "http://127.8.9.10",
-            "http://[::1]:8000",
-            "http://[::ffff:127.0.0.1]",
-        ] {
-            assert!(here(url), "{url}");
-        }
-        for url in [
-            "http://parlor.example",
-            "http://10.0.0.1",
-            "http://0.0.0.0:8000",
-            "http://localhost.example",
-            "http://127.0.0.1.example",
-            "http://[::2]",
-        ] {
-            assert!(!here(url), "{url}");
-        }
     }
 }

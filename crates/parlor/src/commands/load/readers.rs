@@ -36,7 +36,7 @@ pub(super) struct ReaderPool {
 impl ReaderPool {
     /// Connects all readers; they see the events from now on.
     pub(super) async fn connect(base: &Url, args: &LoadArgs) -> anyhow::Result<Self> {
-        let client = super::client_for(base).build()?;
+        let client = parlor_console::http::client_for(base.as_str()).build()?;
         let counters = Arc::new(ReaderCounters::default());
         let (change, changed) = watch::channel(0);
         let mut readers = JoinSet::new();
