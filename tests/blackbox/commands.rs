@@ -3,6 +3,8 @@
 use crate::ross_to_rachel;
 use parlor_blackbox::{Scratch, Setting, command, ended, until, within};
 use serde_json::{Value, json};
+use std::fs::Permissions;
+use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
 #[tokio::test]
@@ -67,6 +69,48 @@ async fn a_second_server_on_the_same_directory_is_refused() {
     let third = ended(elsewhere).await;
     assert_eq!(third.code, Some(2));
     assert!(third.err.contains("can't listen on"), "{}", third.err);
+}
+
+#[tokio::test]
+async fn a_second_start_with_open_shows_the_page_of_the_running_server() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    let server = scratch.up(&["--pace", "0"]).await;
+    let address = server.address().await;
+
+    let browser = scratch.dir().join("xdg-open");
+    std::fs::write(&browser, "#!/bin/sh\nprintf %s \"$1\" >opened\n").unwrap();
+    std::fs::set_permissions(&browser, Permissions::from_mode(0o755)).unwrap();
+    let start = |more: &[&str]| {
+        let mut start = command(&scratch.dir());
+        start.env("PATH", scratch.dir());
+        start.args(["up", "--open", &address.replace("http://", "--listen=")]);
+        start.args(scratch.flags()).args(more);
+        ended(start)
+    };
+
+    let with_world = start(&["hogwarts"]).await;
+    assert!(with_world.err.contains("can't listen on"));
+
+    assert!(start(&[]).await.well().contains("running already"));
+    until("the browser has the address", || async {
+        std::fs::read_to_string(scratch.dir().join("opened")).is_ok_and(|url| url == address)
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn commands_reach_a_server_on_this_machine_without_the_proxy() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    let server = scratch.up(&["--pace", "0"]).await;
+    let url = format!("--url={}", server.address().await);
+    let proxy = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let proxy_url = format!("http://{}", proxy.local_addr().unwrap());
+
+    let mut doctor = command(&scratch.dir());
+    doctor.env("http_proxy", proxy_url).args(scratch.flags());
+    doctor.args(["doctor", "--world", &scratch.world.source, &url]);
+    let report = ended(doctor).await.well();
+    assert!(report.contains("is ready"), "{report}");
 }
 
 #[tokio::test]

@@ -36,10 +36,13 @@ pub(crate) enum SchemaKind {
     Experiment,
 }
 
+/// The world of a command that names none.
+pub(crate) const DEFAULT_WORLD: &str = "friends";
+
 #[derive(Debug, Args)]
 pub(crate) struct UpArgs {
     /// World files, or names of bundled worlds
-    #[arg(value_name = "WORLD", default_value = "friends")]
+    #[arg(value_name = "WORLD", default_value = DEFAULT_WORLD)]
     pub(crate) worlds: Vec<String>,
     /// Start each role as a separate process (needs a shared bus and store)
     #[arg(long)]
@@ -60,7 +63,7 @@ pub(crate) struct UpArgs {
     /// In a world with bots: how many to start. Default: as in the world file
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     pub(crate) bots: Option<u32>,
-    /// Open the page in the browser
+    /// Open the page in the browser, also if the server is running already
     #[arg(long, conflicts_with = "split")]
     pub(crate) open: bool,
     /// Print no lines, only the banner
@@ -85,7 +88,7 @@ pub(crate) struct RunArgs {
     #[arg(value_parser = RoleOrMember)]
     pub(crate) role: String,
     /// World files, or names of bundled worlds
-    #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+    #[arg(long = "world", value_name = "WORLD", default_value = DEFAULT_WORLD)]
     pub(crate) worlds: Vec<String>,
     /// The character or place to serve, by slug or name (default: the whole cast, or all places).
     /// For a bot: its name (default: a generated one)
@@ -150,7 +153,7 @@ impl TypedValueParser for RoleOrMember {
 #[derive(Debug, Args)]
 pub(crate) struct PlayArgs {
     /// A world file, or the name of a bundled world
-    #[arg(default_value = "friends")]
+    #[arg(default_value = DEFAULT_WORLD)]
     pub(crate) world: String,
     /// The character who begins (slug or name)
     #[arg(long)]

@@ -4,8 +4,9 @@ pub(crate) mod split;
 mod supervisor;
 mod transcript;
 
-use crate::args::UpArgs;
+use crate::args::{DEFAULT_WORLD, UpArgs};
 use crate::commands::up::transcript::transcript;
+use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::Terminal;
@@ -28,7 +29,12 @@ use std::net::SocketAddr;
 /// Runs until stopped.
 pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitStatus> {
     traces::install("parlor", &config.settings.bus)?;
-    let listener = wiring::bind(config.settings.listen).await?;
+    let listener = match wiring::bind(config.settings.listen).await {
+        Err(_) if wants_only_the_page(config, &args) => {
+            return open_running_page(config.settings.listen);
+        }
+        bound => bound?,
+    };
     let address = listener.local_addr()?;
 
     let kind = ProcessKind {
@@ -65,6 +71,22 @@ pub(crate) async fn run(config: &Config, args: UpArgs) -> anyhow::Result<ExitSta
         open_page(address);
     }
     server.finish().await?;
+    Ok(ExitStatus::Success)
+}
+
+/// Whether this start repeats one that is still running, as a second double click does. A start that names other
+/// worlds doesn't count, because they would not be run.
+fn wants_only_the_page(config: &Config, args: &UpArgs) -> bool {
+    args.open
+        && args.worlds == [DEFAULT_WORLD]
+        && wiring::lock(&config.settings).is_err_and(|error| error.is::<wiring::DataDirInUse>())
+}
+
+fn open_running_page(address: SocketAddr) -> anyhow::Result<ExitStatus> {
+    let url = addresses::url_of(address);
+    say(&format!("Parlor is running already, at {url}"))?;
+    parlor_os::process::open_in_browser(&url)
+        .with_context(|| format!("no browser can be started: open {url} yourself"))?;
     Ok(ExitStatus::Success)
 }
 
