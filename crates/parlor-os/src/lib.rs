@@ -8,6 +8,7 @@
 //! - [`terminal`]: standard input and output.
 
 mod left_out;
+mod stopwatch;
 mod windows_names;
 
 #[cfg(unix)]
@@ -21,6 +22,7 @@ pub use unix::{files, private, process, signals, terminal};
 pub use windows::{files, private, process, signals, terminal};
 
 pub use left_out::{NotOnWindows, UnixFeature};
+pub use stopwatch::Stopwatch;
 pub use windows_names::is_forbidden_on_windows;
 
 /// A way in which a process is asked to stop.

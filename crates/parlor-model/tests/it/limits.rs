@@ -1,35 +1,14 @@
 //! Hostile files: large, deep, random.
 
 use crate::vocabulary::{SMALL, problems, read};
+use parlor_os::Stopwatch;
 use proptest::prelude::*;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// Far more than any of these takes, far less than anything that grows with the square.
 const PATIENCE: Duration = Duration::from_secs(20);
 
 const DEEP: usize = 100_000;
-
-/// Measures this thread's time on a processor where Linux reports it, so that waiting on a busy machine doesn't count.
-struct Stopwatch(Instant, Option<Duration>);
-
-impl Stopwatch {
-    fn start() -> Self {
-        Self(Instant::now(), processor_time())
-    }
-
-    fn elapsed(&self) -> Duration {
-        match (self.1, processor_time()) {
-            (Some(before), Some(now)) => now.saturating_sub(before),
-            _ => self.0.elapsed(),
-        }
-    }
-}
-
-fn processor_time() -> Option<Duration> {
-    let counters = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
-    let nanoseconds = counters.split(' ').next()?.parse().ok()?;
-    (nanoseconds > 0).then(|| Duration::from_nanos(nanoseconds))
-}
 
 fn only_message(source: &str) -> String {
     let begun = Stopwatch::start();

@@ -347,7 +347,7 @@ proptest! {
 
 #[test]
 fn huge_replies_are_cleaned_quickly() {
-    let started = std::time::Instant::now();
+    let started = parlor_os::Stopwatch::start();
     for endless in [
         "(",
         "*a",

@@ -33,9 +33,9 @@ dialect = "voice"
 
 pub(super) fn models(provider: &FakeProvider, default: ModelSpec) -> Models {
     let options = ClientOptions {
-        timeout: Duration::from_secs(5),
-        deadline: Duration::from_secs(10),
-        idle: Duration::from_secs(2),
+        timeout: Duration::from_secs(60),
+        deadline: Duration::from_secs(120),
+        idle: Duration::from_secs(60),
         attempts_max: 1,
         breaker: BreakerOptions {
             failing_for: Duration::ZERO,

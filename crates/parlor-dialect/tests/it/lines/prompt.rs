@@ -371,7 +371,7 @@ fn the_longest_prompt_is_built_quickly() {
             .collect(),
         ..reply()
     };
-    let started = std::time::Instant::now();
+    let started = parlor_os::Stopwatch::start();
     assert!(build(&prompt, &PromptLimits::default()).report.tokens <= 4_096);
     assert!(started.elapsed().as_secs() < 10, "{:?}", started.elapsed());
 }

@@ -137,7 +137,7 @@ proptest! {
 #[test]
 fn a_huge_stream_is_read_quickly_and_its_answer_is_found() {
     let ross = ross();
-    let started = std::time::Instant::now();
+    let started = parlor_os::Stopwatch::start();
     for endless in ["a ", "<think>x ", "*", "word. "] {
         let mut stream = Stream::new(&ross, 200, ThinksAloud::No);
         for piece in std::iter::repeat_n(endless, 60_000 / endless.len()) {

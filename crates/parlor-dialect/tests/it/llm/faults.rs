@@ -10,6 +10,7 @@ use parlor_model::SystemClock;
 
 use super::support::{ask, client, client_of, options, watch};
 
+/// For calls that are meant to time out. On a busy machine, any other call could do so too.
 fn hasty() -> ClientOptions {
     ClientOptions {
         timeout: Duration::from_millis(300),
@@ -20,9 +21,9 @@ fn hasty() -> ClientOptions {
 
 #[tokio::test]
 async fn every_fault_of_a_plain_call_has_its_kind() {
-    let provider = FakeProvider::start().await;
     for of in Provider::ALL {
-        let model = client(&provider, of, &hasty());
+        let provider = FakeProvider::start().await;
+        let [patient, hasty] = [options(), hasty()].map(|limits| client(&provider, of, &limits));
         for (fault, kind) in [
             (Fault::RateLimited(None), ModelFault::RateLimited),
             (Fault::Status(500), ModelFault::ServerError),
@@ -31,18 +32,23 @@ async fn every_fault_of_a_plain_call_has_its_kind() {
             (Fault::Status(401), ModelFault::BadKey),
             (Fault::Status(404), ModelFault::UnknownModel),
             (Fault::Status(302), ModelFault::BadRequest),
-            (Fault::Silence, ModelFault::Timeout),
-            (Fault::Stall, ModelFault::Timeout),
             (Fault::Reset, ModelFault::Unreachable),
             (Fault::Html, ModelFault::Garbage),
             (Fault::WrongType, ModelFault::Garbage),
             (Fault::Truncated, ModelFault::Garbage),
             (Fault::Empty, ModelFault::Garbage),
             (Fault::Endless, ModelFault::Garbage),
+            (Fault::Silence, ModelFault::Timeout),
+            (Fault::Stall, ModelFault::Timeout),
         ] {
             provider.fail_next([Some(fault.clone())]);
+            let model = if kind == ModelFault::Timeout {
+                &hasty
+            } else {
+                &patient
+            };
 
-            let error = ask(&*model).await.unwrap_err();
+            let error = ask(&**model).await.unwrap_err();
 
             assert_eq!(error.kind, kind, "{of} {fault:?}: {error}");
             assert!(error.message.contains("127.0.0.1"), "{error}");
@@ -52,23 +58,28 @@ async fn every_fault_of_a_plain_call_has_its_kind() {
 
 #[tokio::test]
 async fn every_fault_of_a_streamed_call_has_its_kind() {
-    let provider = FakeProvider::start().await;
     for of in Provider::ALL {
-        let model = client(&provider, of, &hasty());
+        let provider = FakeProvider::start().await;
+        let [patient, hasty] = [options(), hasty()].map(|limits| client(&provider, of, &limits));
         for (fault, kind) in [
             (Fault::RateLimited(None), ModelFault::RateLimited),
             (Fault::Status(500), ModelFault::ServerError),
             (Fault::Status(401), ModelFault::BadKey),
-            (Fault::Silence, ModelFault::Timeout),
-            (Fault::Stall, ModelFault::Timeout),
             (Fault::Reset, ModelFault::Unreachable),
             (Fault::Html, ModelFault::Garbage),
             (Fault::Truncated, ModelFault::Garbage),
             (Fault::Empty, ModelFault::Garbage),
+            (Fault::Silence, ModelFault::Timeout),
+            (Fault::Stall, ModelFault::Timeout),
         ] {
             provider.fail_next([Some(fault.clone())]);
+            let model = if kind == ModelFault::Timeout {
+                &hasty
+            } else {
+                &patient
+            };
 
-            let error = watch(&*model).await.0.unwrap_err();
+            let error = watch(&**model).await.0.unwrap_err();
 
             assert_eq!(error.kind, kind, "{of} {fault:?}: {error}");
         }
@@ -235,7 +246,7 @@ async fn most_calls_to_an_unreliable_provider_succeed_with_enough_attempts() {
             .share(Fault::Truncated, 0.05),
     );
     let options = ClientOptions {
-        timeout: Duration::from_millis(300),
+        timeout: Duration::from_secs(2),
         attempts_max: 8,
         ..options()
     };

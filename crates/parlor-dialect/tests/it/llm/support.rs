@@ -16,13 +16,13 @@ use parlor_model::{Clock, Dice, SystemClock};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// Limits that make a failing test end soon.
+/// Limits that end a failing test, and that a passing one doesn't reach on a busy machine.
 pub(crate) fn options() -> ClientOptions {
     ClientOptions {
-        timeout: Duration::from_secs(5),
-        deadline: Duration::from_secs(10),
-        idle: Duration::from_secs(2),
-        connect_timeout: Duration::from_secs(2),
+        timeout: Duration::from_secs(30),
+        deadline: Duration::from_secs(60),
+        idle: Duration::from_secs(30),
+        connect_timeout: Duration::from_secs(10),
         attempts_max: 1,
         backoff_first: Duration::from_millis(2),
         breaker: BreakerOptions {

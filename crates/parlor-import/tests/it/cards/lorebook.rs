@@ -8,7 +8,7 @@ use parlor_model::{ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpos
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use uuid::Uuid;
 
 const AMPLE: usize = 4_000;
@@ -570,7 +570,7 @@ fn unreachable_entries_and_unsupported_settings_get_warnings() {
     );
 }
 
-/// Generous enough for a debug build on a busy machine.
+/// Generous enough for a debug build on a slow processor.
 const IN_TIME: Duration = Duration::from_secs(30);
 
 #[test]
@@ -590,7 +590,7 @@ fn a_book_designed_to_be_slow_is_searched_quickly() {
     entries.extend((0..3_000).map(
         |n| json!({ "keys": [format!("k{n} ")], "content": format!("k{} k{} ", n + 1, n + 2) }),
     ));
-    let start = Instant::now();
+    let start = parlor_os::Stopwatch::start();
     let card = with_book(json!(entries), json!({ "recursive_scanning": true }));
     assert!(
         card.warnings()
