@@ -362,7 +362,7 @@ impl<R: Read> Utf8Reader<R> {
                 self.ready.reserve(room.unwrap_or(4 * CHUNK_BYTES));
                 let (result, read, has_replaced) =
                     decoder.decode_to_string(part, &mut self.ready, is_last);
-                debug_assert_eq!(result, CoderResult::InputEmpty, "there was room for all");
+                assert_eq!(result, CoderResult::InputEmpty, "there was room for all");
                 (read, has_replaced)
             }
             Detection::Ascii | Detection::Utf8 => add_utf_8(part, is_last, &mut self.ready),

@@ -21,7 +21,7 @@ impl Struct {
     /// Writes a field's header: its number as a delta from the previous one, and its type.
     fn field(mut self, number: i16, kind: u8) -> Self {
         let step = u8::try_from(number - self.last).unwrap_or(0);
-        debug_assert!((1..16).contains(&step), "fields rise by less than 16");
+        assert!((1..16).contains(&step), "fields rise by less than 16");
         self.bytes.push(step << 4 | kind);
         self.last = number;
         self

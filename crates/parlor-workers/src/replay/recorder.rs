@@ -113,8 +113,7 @@ impl Recorder {
             };
             self.known.extend(entry.what.opened());
             if self.known.contains(&entry.what.conversation()) {
-                let written = serde_json::to_writer(&mut lines, &entry);
-                debug_assert!(written.is_ok(), "entries always serialise");
+                serde_json::to_writer(&mut lines, &entry).expect("entries always serialise");
                 lines.push(b'\n');
             }
             self.last = Some(change.cursor);
