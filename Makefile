@@ -6,7 +6,7 @@ ARGS ?=
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 TOOLS := $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/parlor-tools
 export PATH := $(PATH):$(TOOLS)/nextest/bin
-SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/lint-new .ci/run deploy/check deploy/compose/make-secrets \
+SCRIPTS := docs/tools/site tests/services $(wildcard tests/services.d/*.sh) tests/needs tests/run tests/lint-new .ci/run .ci/compiler deploy/check deploy/compose/make-secrets \
 	deploy/kubernetes/components/kafka/start deploy/kubernetes/components/kafka/answers \
 	deploy/packages/build deploy/packages/try deploy/packages/try-source $(addprefix deploy/packages/debian/,postinst prerm postrm)
 SHELL := bash
@@ -25,6 +25,13 @@ endif
 
 # Always the whole workspace: a single package gets other features of the libraries, and so a build of its own.
 NEXTEST := $(CARGO) nextest run --workspace
+
+# When clippy is the compiler, as in .ci/run, building the tests lints them.
+ifneq ($(filter %/.ci/compiler,$(RUSTC_WORKSPACE_WRAPPER)),)
+CLIPPY := test --workspace --no-run
+else
+CLIPPY := clippy --workspace --all-targets -- -D warnings
+endif
 
 .PHONY: fuzz help up web needs needs-nextest package build check test test-long test-unit test-web test-deploy test-containers test-bus \
 	test-stores lint lint-scripts lint-dependencies lint-generated fmt doc manual bench clean-services
@@ -96,7 +103,7 @@ test-stores: needs-nextest build ## Run the tests of the store adapters
 lint: lint-scripts ## Check format, clippy, scripts, dependencies, and the manual's reference and links
 	$(CARGO) fmt --all --check
 	tests/lint-modules
-	$(CARGO) clippy --workspace --all-targets -- -D warnings
+	$(CARGO) $(CLIPPY)
 	tests/lint-new $(TOOLS)/lint
 	@$(MAKE) --no-print-directory lint-dependencies lint-generated manual
 
