@@ -14,6 +14,7 @@ use super::support::{ask, client, client_of, options, watch};
 fn hasty() -> ClientOptions {
     ClientOptions {
         timeout: Duration::from_millis(300),
+        deadline: Duration::from_secs(2),
         idle: Duration::from_millis(200),
         ..options()
     }
