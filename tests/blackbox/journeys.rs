@@ -180,12 +180,10 @@ async fn place_down_and_up(scratch: &Scratch) {
         "who waits is somewhere: {states}"
     );
     let before = legs(&api).await;
-    within(
-        GO_ON_WITHIN,
-        "the others travel on while the library is down",
-        || async { (legs(&api).await >= before + 100).then_some(()) },
-    )
-    .await;
+    // The others travel on. Each step has its own deadline, so a standstill fails and a slow machine doesn't.
+    for more in (20..=100).step_by(20) {
+        moved(&api, before + more).await;
+    }
     let library = place(&api, &slug).await;
     assert_eq!(library["up"], json!(false), "it was down all the time");
     let waiting: Vec<String> = serde_json::from_value(library["travelling"].clone()).unwrap();
