@@ -5,6 +5,7 @@
     reason = "these comments are the command line's help"
 )]
 
+use crate::running_worlds::DEFAULT_WORLD;
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Args, Subcommand, ValueEnum};
 use parlor_server::early_end::CallLimit;
@@ -35,9 +36,6 @@ pub(crate) enum SchemaKind {
     /// An experiment's file
     Experiment,
 }
-
-/// The world of a command that names none.
-pub(crate) const DEFAULT_WORLD: &str = "friends";
 
 #[derive(Debug, Args)]
 pub(crate) struct UpArgs {

@@ -1,5 +1,6 @@
 //! `parlor migrate`: brings the store and the bus up to what this program expects, and exits.
 
+use crate::running_worlds::DEFAULT_WORLD;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_model::{Clock, SystemClock};
@@ -11,7 +12,7 @@ use std::sync::Arc;
 #[derive(Debug, clap::Args)]
 pub(crate) struct MigrateArgs {
     /// World files, or names of bundled worlds
-    #[arg(long = "world", value_name = "WORLD", default_value = "friends")]
+    #[arg(long = "world", value_name = "WORLD", default_value = DEFAULT_WORLD)]
     worlds: Vec<String>,
     /// Change nothing, and fail if a migration is pending
     #[arg(long)]

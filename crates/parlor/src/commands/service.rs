@@ -1,5 +1,6 @@
 //! `parlor service`: prints the file with which systemd or launchd starts a server at boot.
 
+use crate::running_worlds::DEFAULT_WORLD;
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
@@ -19,7 +20,7 @@ pub(crate) struct ServiceArgs {
     /// The service manager
     manager: ServiceManager,
     /// World files, or names of bundled worlds
-    #[arg(value_name = "WORLD", default_value = "friends")]
+    #[arg(value_name = "WORLD", default_value = DEFAULT_WORLD)]
     worlds: Vec<String>,
     /// Start another conversation whenever none is going on
     #[arg(long)]

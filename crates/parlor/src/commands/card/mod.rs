@@ -7,6 +7,7 @@ mod show;
 pub(crate) use catalogue::for_everybody;
 pub(crate) use show::printable_note;
 
+use crate::running_worlds::DEFAULT_WORLD;
 use anyhow::Context;
 use clap::{Args, Subcommand};
 use parlor_console::ExitStatus;
@@ -56,7 +57,7 @@ pub(crate) struct CardImportArgs {
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The world: a world file, or the name of a bundled world
-    #[arg(long, default_value = "friends")]
+    #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
     /// Use this slug instead of one derived from the name, so that a second character of the same
     /// name can be imported
@@ -73,7 +74,7 @@ pub(crate) struct CardImportArgs {
 #[derive(Debug, Args)]
 pub(crate) struct ListArgs {
     /// The world: a world file, or a world's name
-    #[arg(long, default_value = "friends")]
+    #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
     /// Print as JSON Lines
     #[arg(long)]
@@ -86,7 +87,7 @@ pub(crate) struct RemoveArgs {
     #[arg(value_name = "SLUG")]
     who: String,
     /// The world: a world file, or a world's name
-    #[arg(long, default_value = "friends")]
+    #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
 }
 
@@ -96,7 +97,7 @@ pub(crate) struct CardExportArgs {
     #[arg(value_name = "SLUG")]
     who: String,
     /// The character's world: a world file, or the name of a bundled world
-    #[arg(long, default_value = "friends")]
+    #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
     #[command(flatten)]
     form: CardFormat,

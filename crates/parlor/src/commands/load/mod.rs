@@ -4,6 +4,7 @@
 mod readers;
 mod report;
 
+use crate::running_worlds::DEFAULT_WORLD;
 use anyhow::{Context, bail};
 use clap::Args;
 use parlor_console::ExitStatus;
@@ -27,7 +28,7 @@ pub(crate) struct LoadArgs {
     #[command(flatten)]
     pub(crate) server: parlor_server::flags::ServerArgs,
     /// The world in which to start conversations
-    #[arg(long, default_value = "friends")]
+    #[arg(long, default_value = DEFAULT_WORLD)]
     world: String,
     /// Conversations to start
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]

@@ -4,8 +4,9 @@ pub(crate) mod split;
 mod supervisor;
 mod transcript;
 
-use crate::args::{DEFAULT_WORLD, UpArgs};
+use crate::args::UpArgs;
 use crate::commands::up::transcript::transcript;
+use crate::running_worlds::DEFAULT_WORLD;
 use anyhow::Context;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
