@@ -99,7 +99,7 @@ async fn a_second_start_with_open_shows_the_page_of_the_running_server() {
 }
 
 #[tokio::test]
-async fn commands_reach_a_server_on_this_machine_without_the_proxy() {
+async fn doctor_reaches_a_server_on_this_machine_without_the_proxy() {
     let scratch = Scratch::new(Setting::Embedded).await;
     let server = scratch.up(&["--pace", "0"]).await;
     let url = format!("--url={}", server.address().await);
