@@ -243,6 +243,22 @@ fn written(names: &[String], follows: &[(u32, u32)]) -> Vec<String> {
     ]
 }
 
+/// In a small table, `a;b` may be one name or two. If the reader has guessed two, it must name the setting that
+/// corrects that.
+fn parse_as_advised(text: &str) -> EdgeList {
+    let list = parse(text);
+    let advice = "write layout = \"pairs\" if each is one name";
+    if !list.notes.iter().any(|note| note.contains(advice)) {
+        return list;
+    }
+
+    let options = NetworkOptions {
+        layout: Some(RowLayout::Pairs),
+        ..NetworkOptions::default()
+    };
+    EdgeList::parse(&FileText::of(text.as_bytes()).unwrap(), &options).unwrap()
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: 64,
@@ -276,7 +292,7 @@ proptest! {
             shown
         };
         for text in written(&names, &right) {
-            let list = read(text.as_bytes()).map_err(|error| TestCaseError::fail(format!("{error}: {text}")))?;
+            let list = parse_as_advised(&text);
             prop_assert_eq!(shown(&list.follows, &list.names), shown(&right, &names), "{}", text);
         }
     }
