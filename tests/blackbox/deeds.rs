@@ -153,10 +153,30 @@ async fn each_command_has_the_same_outcome_in_chats_and_rooms_with_a_model() {
     do_all_deeds(&ModelChat::start(Setting::Embedded, MANY_LINES, |world| world).await).await;
 }
 
+fn scripted(world: String) -> String {
+    world.replace("dialect = \"model\"", "dialect = \"talk\"")
+}
+
 #[tokio::test]
 async fn each_command_has_the_same_outcome_in_chats_and_rooms_with_a_script() {
-    let scripted = |world: String| world.replace("dialect = \"model\"", "dialect = \"talk\"");
     do_all_deeds(&ModelChat::start(Setting::Embedded, MANY_LINES, scripted).await).await;
+}
+
+/// The script has two replies, so it often picks the one that the line ends with.
+#[tokio::test]
+async fn a_script_adds_words_every_time_that_a_line_is_continued() {
+    let chat = ModelChat::start(Setting::Embedded, MANY_LINES, scripted).await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    for shape in Shape::ALL {
+        let mut seat = Seat::take(&chat, &ann, shape).await;
+        let line = ask(&mut seat.socket, json!({ "content": "What is new?" })).await;
+        let mut words = text(&line["content"]);
+        for _ in 0..20 {
+            let longer = text(&seat.act(on(&line, "continue"), "changed").await["content"]);
+            assert!(longer.len() > words.len(), "{shape:?}: {longer}");
+            words = longer;
+        }
+    }
 }
 
 #[tokio::test]

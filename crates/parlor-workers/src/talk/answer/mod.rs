@@ -7,6 +7,7 @@
 //! The caller reads the lines from its tables, and stores the answer in them.
 
 mod care;
+mod continuation;
 mod danger;
 mod heard;
 mod personas;
@@ -105,6 +106,9 @@ impl Answerer {
         let Some(model) = chat_model(&runtime, &context.me) else {
             if !prepared.prompt.is_gentle() {
                 care::leave_out_crisis(&mut prepared.prompt, &history.lines);
+            }
+            if context.turn.task == ChatTask::Continue {
+                prepared.continued_by_script = history.lines.last().map(|line| line.text.clone());
             }
             plot::present_event_as_line(&mut prepared.prompt);
             if context.account_at(context.turn.to).is_none() {

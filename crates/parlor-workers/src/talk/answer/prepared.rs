@@ -1,5 +1,6 @@
 //! An answer whose prompt is ready, and how it is written.
 
+use super::continuation::scripted_continuation;
 use super::pieces::show_gathered;
 use super::plot::AnswerPlot;
 use crate::memory::AnswerTrace;
@@ -21,6 +22,8 @@ pub(crate) struct PreparedAnswer {
     pub(super) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
     pub(crate) verdict: Option<CareVerdict>,
+    /// The line that a script is to continue.
+    pub(super) continued_by_script: Option<String>,
 }
 
 impl PreparedAnswer {
@@ -31,6 +34,7 @@ impl PreparedAnswer {
             trace: None,
             plot: None,
             verdict: None,
+            continued_by_script: None,
         }
     }
 
@@ -81,12 +85,15 @@ impl PreparedAnswer {
         let may_add_words = self.prompt.plot.as_ref().is_some_and(|plot| plot.owes_fact);
         let later_pieces = pieces.clone().filter(|_| may_add_words);
         let speaking = async {
-            match (self.runtime.dialects.get(name), pieces) {
-                (Some(dialect), Some(pieces)) => {
-                    dialect.speak_in_pieces(&self.prompt, &pieces).await
+            let Some(dialect) = self.runtime.dialects.get(name) else {
+                return Err(unknown_dialect(name));
+            };
+            match (&self.continued_by_script, pieces) {
+                (Some(line), _) => {
+                    Box::pin(scripted_continuation(&**dialect, &self.prompt, line)).await
                 }
-                (Some(dialect), None) => dialect.speak(&self.prompt).await,
-                (None, _) => Err(unknown_dialect(name)),
+                (None, Some(pieces)) => dialect.speak_in_pieces(&self.prompt, &pieces).await,
+                (None, None) => dialect.speak(&self.prompt).await,
             }
         };
         let keeping = async {
