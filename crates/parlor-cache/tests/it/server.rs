@@ -2,9 +2,9 @@
 
 use parlor_cache::RedisCache;
 use parlor_ports::cache::Cache;
-use std::net::TcpListener;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command};
 use std::time::{Duration, Instant};
+use tokio::net::TcpSocket;
 
 /// The limit for any wait, even on a slow machine.
 pub(crate) const DEADLINE: Duration = Duration::from_secs(20);
@@ -15,14 +15,18 @@ pub(crate) struct Server {
     directory: tempfile::TempDir,
     settings: Vec<String>,
     process: Child,
+    /// Bound, but not listening. It keeps the system from giving the port to another program while Redis is down.
+    _reservation: TcpSocket,
 }
 
 impl Server {
     /// Starts one with these settings, in which `PORT` stands for its port.
     pub(crate) fn start(settings: &[&str]) -> Self {
-        let free = TcpListener::bind("127.0.0.1:0").unwrap();
-        let port = free.local_addr().unwrap().port();
-        drop(free);
+        let reservation = TcpSocket::new_v4().unwrap();
+        reservation.set_reuseaddr(true).unwrap();
+        reservation.bind(([127, 0, 0, 1], 0).into()).unwrap();
+        let port = reservation.local_addr().unwrap().port();
+
         let directory = tempfile::tempdir().unwrap();
         let mut all = vec!["--port".to_owned(), port.to_string()];
         all.extend(
@@ -36,6 +40,7 @@ impl Server {
             directory,
             settings: all,
             process,
+            _reservation: reservation,
         }
     }
 
@@ -75,7 +80,7 @@ fn run(settings: &[String], directory: &tempfile::TempDir) -> Child {
             "--dir",
         ])
         .arg(directory.path())
-        .stdout(Stdio::null())
+        .args(["--loglevel", "warning"])
         .spawn()
         .expect("redis-server is installed")
 }
