@@ -32,8 +32,9 @@ fn parse(text: &str) -> anyhow::Result<Vec<(String, String)>> {
     )
 }
 
-/// If the value on this line begins like a Windows path, returns the line with that path escaped. Otherwise `C:\new`
-/// would get a line break. A value with doubled backslashes is escaped already.
+/// If the value on this line is a Windows path, returns the line with that path escaped. Otherwise `C:\new` would get a
+/// line break. A path is recognised by its beginning or by the variable's name. A value with doubled backslashes is
+/// escaped already.
 fn with_quoted_path(line: &str) -> Option<String> {
     let (name, value) = line.split_once('=')?;
     let value = value.trim();
@@ -44,7 +45,16 @@ fn with_quoted_path(line: &str) -> Option<String> {
 
     let (start, rest) = path.trim_start_matches("sqlite:").split_once('\\')?;
     let is_drive = matches!(start.as_bytes(), [letter, b':'] if letter.is_ascii_alphabetic());
-    let is_path = (is_drive || matches!(start, "." | "..")) && !rest.starts_with('\\');
+    let is_anchored = (is_drive || matches!(start, "." | "..")) && !rest.starts_with('\\');
+
+    let is_expected = ["_DIR", "_FILE"]
+        .iter()
+        .any(|end| name.trim_end().ends_with(end));
+    let is_between_names = !start.contains(['/', '$', '%', '~'])
+        && rest.starts_with(|c: char| c.is_alphanumeric() || c == '.');
+    let is_relative = (is_expected || path.starts_with("sqlite:")) && is_between_names;
+
+    let is_path = is_anchored || is_relative;
     is_path.then(|| {
         format!(
             "{name}=\"{}\"",
@@ -100,6 +110,22 @@ mod tests {
                 assert_eq!(value_of(&format!("A={quote}{path}{quote} # where")), path);
             }
         }
+    }
+
+    #[test]
+    fn a_relative_windows_path_keeps_its_backslashes_where_a_path_is_expected() {
+        for (name, path) in [
+            ("PARLOR_DATA_DIR", r"data\new"),
+            ("PARLOR_DATA_DIR", r"Meine Daten\Ördner\"),
+            ("GEMINI_API_KEY_FILE", r"secrets\.gemini"),
+            ("PARLOR_STORE", r"sqlite:data\n.db"),
+        ] {
+            for quote in ["", "'", "\""] {
+                assert_eq!(value_of(&format!("{name}={quote}{path}{quote}")), path);
+            }
+        }
+        assert_eq!(value_of(r"A_DIR=my\ data"), "my data");
+        assert_eq!(value_of(r"A_DIR=data\\new"), r"data\new");
     }
 
     #[test]
