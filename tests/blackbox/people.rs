@@ -258,7 +258,11 @@ async fn an_administrator_is_made_on_the_command_line() {
         let _ = writeln!(child.stdin.take().unwrap(), "{password}");
         child.wait_with_output().unwrap()
     };
-    let made = create(&["create", "marla", "--admin", "--json"], PASSWORD);
+    let as_notepad_saves_it = format!("\u{feff}{PASSWORD}\r");
+    let made = create(
+        &["create", "marla", "--admin", "--json"],
+        &as_notepad_saves_it,
+    );
     assert!(made.status.success(), "{made:?}");
     let made: Value = serde_json::from_slice(&made.stdout).unwrap();
     assert_eq!(made["role"], "admin");

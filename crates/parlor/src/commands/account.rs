@@ -192,9 +192,12 @@ fn read_password(username: &Username) -> anyhow::Result<String> {
     if is_interactive {
         eprintln!();
     }
-    read.context("the password can't be read from standard input")?;
+    read.context("the password can't be read from standard input, which must be UTF-8")?;
 
-    let password = line.trim_end_matches(['\n', '\r']);
+    // Editors and shells on Windows may write a byte order mark first.
+    let password = line
+        .trim_start_matches('\u{feff}')
+        .trim_end_matches(['\n', '\r']);
     match objection(password, username.as_str()) {
         Some(why) => bail!("{why} (it is read from standard input)"),
         None => Ok(password.to_owned()),
