@@ -47,6 +47,7 @@ pub(crate) struct RestoreArgs {
 
 /// Writes a backup to `file`, which must not exist yet. The file appears atomically.
 pub(crate) async fn backup(config: &Config, file: &Path) -> anyhow::Result<ExitStatus> {
+    parlor_os::files::check_name(file)?;
     if file.exists() {
         bail!("'{}' is there already: name another file", file.display());
     }
