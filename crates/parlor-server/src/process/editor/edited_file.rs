@@ -205,10 +205,12 @@ impl EditedFile {
 }
 
 pub(super) fn unwritable(path: &Path, error: &io::Error) -> EditorError {
-    EditorError::Refused(format!(
-        "'{}' can't be written ({error}): let the server write to that directory",
-        path.display()
-    ))
+    let path = path.display();
+    EditorError::Refused(if error.kind() == io::ErrorKind::InvalidFilename {
+        format!("'{path}' can't be written: {error}")
+    } else {
+        format!("'{path}' can't be written ({error}): let the server write to that directory")
+    })
 }
 
 /// Writes a file so that it appears whole. An existing file keeps its permissions, and a link to it stays a link.
