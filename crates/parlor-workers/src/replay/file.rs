@@ -116,7 +116,7 @@ impl ChangeKind {
 #[derive(Debug, thiserror::Error)]
 pub enum RecordingError {
     #[error("the recording can't be read or written: {0}")]
-    Io(#[from] std::io::Error),
+    Io(std::io::Error),
     #[error("this is not a recording: its first line is not a header ({0})")]
     NoHeader(String),
     #[error("the recording has version {found}, and this program reads versions up to {VERSION}")]
@@ -129,6 +129,13 @@ pub enum RecordingError {
     },
     #[error("the recording has more than {ENTRIES_MAX} entries")]
     TooLong,
+}
+
+/// `#[from]` would also make the error a source, and so its text would be printed twice.
+impl From<std::io::Error> for RecordingError {
+    fn from(error: std::io::Error) -> Self {
+        Self::Io(error)
+    }
 }
 
 #[derive(Debug, Clone)]

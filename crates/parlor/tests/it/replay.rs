@@ -199,3 +199,14 @@ fn a_servers_recording_can_only_be_continued_with_the_same_store() {
     assert!(fs::read(&file).unwrap() == before);
     talk();
 }
+
+#[test]
+fn a_recording_that_cannot_be_written_gives_its_reason_once() {
+    let dir = dir();
+    let played = parlor(
+        dir.path(),
+        &["play", "friends", "--record", "missing/run.jsonl"],
+    );
+    let error = text(&played.stderr);
+    assert_eq!(error.matches("os error").count(), 1, "{error}");
+}
