@@ -3,6 +3,7 @@
 use crate::{rows, run};
 use parlor_experiments::tables::Table;
 use parlor_experiments::{Study, load};
+use std::path::MAIN_SEPARATOR_STR;
 
 const PEOPLE: &str = "name,persona,group,interests,activity\n\
                       ann,\"Bakes, and talks.\",old town,health=0.5; sport=-0.25,2\n\
@@ -108,7 +109,8 @@ fn all_problems_in_profiles_are_reported_with_line_and_remedy() {
         "dir/people.csv:11:1: 'fay' has no persona (write one",
         "dir/people.csv:12:1: this line has 6 cells under 5 headings (put quotes",
     ] {
-        assert!(told.contains(expected), "{expected}\n{told}");
+        let expected = expected.replace('/', MAIN_SEPARATOR_STR);
+        assert!(told.contains(&expected), "{expected}\n{told}");
     }
 }
 
@@ -139,10 +141,9 @@ fn a_missing_value_that_the_group_supplies_gets_a_note() {
         BESIDE,
     )
     .unwrap();
-    assert_eq!(
-        study.notes,
-        ["dir/people.csv:3: 'bo' has no activity (fill it in, or their group's value is used)"]
-    );
+    let note =
+        "dir/people.csv:3: 'bo' has no activity (fill it in, or their group's value is used)";
+    assert_eq!(study.notes, [note.replace('/', MAIN_SEPARATOR_STR)]);
 }
 
 #[test]
