@@ -53,7 +53,8 @@ def pack(binary: Program, version: str, quick: bool) -> list[tuple[str, bytes]]:
     level = 1 if quick else 9
     name = f"parlor-{version}-{binary.system}-{binary.machine}"
     if binary.system == "windows":
-        files = [from_disk("parlor.exe", binary.file, 0o755), *licences.files(binary)]
+        readme = from_disk("README.txt", ROOT / "deploy/packages/README-windows.txt")
+        files = [from_disk("parlor.exe", binary.file, 0o755), readme, *licences.files(binary)]
         return [(f"{name}.zip", zipped(files, time, level, f"{name}/"))]
 
     files = [from_disk("parlor", binary.file, 0o755), *licences.files(binary)]

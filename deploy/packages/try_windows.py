@@ -33,7 +33,7 @@ def unpack(package: Path, scratch: Path) -> Path:
     with zipfile.ZipFile(package) as packed:
         packed.extractall(scratch)
     folder = scratch / package.stem
-    for name in ("parlor.exe", *licences.NAMES):
+    for name in ("parlor.exe", "README.txt", *licences.NAMES):
         if not (folder / name).is_file():
             raise SystemExit(f"{package} lacks {folder.name}/{name}")
     return folder
