@@ -132,8 +132,7 @@ impl PlotOutlook {
         let of_reply = TermSet::of(reply);
         let own_name = TermSet::of(&scene.me.name);
         let phrases = &scene.world.crisis_phrases;
-        let language_of = |text: &str| phrases.language_of(&[text]).map(|it| &it.tag);
-        let reply_language = LazyCell::new(|| language_of(reply));
+        let reply_language = LazyCell::new(|| phrases.language_of(&[reply]).map(|it| &it.tag));
 
         let mut candidates = Vec::new();
         for known in self.tellable().filter(|known| scene.is_news(&known.fact)) {
@@ -150,8 +149,7 @@ impl PlotOutlook {
                 || terms.count_in(&shared) >= SHARED_WORDS_MIN;
             // A reply in another language shares no words with the fact that it tells.
             let may_be_translated = || {
-                reply_language
-                    .is_some_and(|tag| language_of(&fact.text).is_some_and(|it| it != tag))
+                reply_language.is_some_and(|tag| fact.language(phrases).is_some_and(|it| it != tag))
             };
             if is_suggested || (candidates.len() < CANDIDATES_MAX && may_be_translated()) {
                 candidates.push((is_suggested, share, fact.clone()));

@@ -132,13 +132,14 @@ fn after(world: &Arc<World>, question: &str, answer: &str) -> PlotListener {
 #[test]
 fn no_number_of_events_comes_before_a_characters_own_secrets() {
     let world = world(PLOT).unwrap();
-    let events = (0..500).map(|number| Fact {
-        at: Some(DateTime::UNIX_EPOCH),
-        ..Fact::new(
+    let events = (0..500).map(|number| {
+        let mut event = Fact::new(
             FactId(Uuid::from_u128(number)),
             format!("Boat {number} came in."),
             CastCircle::everybody(),
-        )
+        );
+        event.at = Some(DateTime::UNIX_EPOCH);
+        event
     });
     let mut posted = FactBook::default();
     posted.extend(&world.crisis_phrases, events.map(Arc::new));
@@ -213,6 +214,19 @@ fn small_talk_tells_no_fact_and_secrets_do_not_spread_as_gossip() {
     let (of_bo, _) = ask(&world, "bo", "Hello.", &[knows_wheel]);
     assert_eq!(of_bo.facts.len(), 1);
     assert_eq!(of_bo.remark.unwrap(), "Asking about wheels?");
+}
+
+#[test]
+fn a_reply_without_shared_words_may_tell_a_fact_only_if_it_is_in_another_language() {
+    let fact = r#"facts = [{ text = "The wheel is broken, and that is why you have no flour." }]"#;
+    let world = world(fact).unwrap();
+    let german = "Das Rad ist kaputt, und ich habe auch nicht mehr viel Mehl.";
+    let english = "It is a fine day, and I think that you have the time for a walk.";
+
+    // The later replies are compared with the language that was cached for the first.
+    let told =
+        [german, english, german].map(|reply| after(&world, "Hello.", reply).case.learned().len());
+    assert_eq!(told, [1, 0, 1]);
 }
 
 #[test]

@@ -3,10 +3,11 @@
 use super::CastCircle;
 use crate::past_talks::{TermRun, TermSet};
 use crate::spelling::shorten;
-use crate::{Character, FactId, Slug};
+use crate::{Character, CrisisHelp, FactId, Slug};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 pub const FACT_CHARS_MAX: usize = 1_000;
 /// The maximum number of facts in a world file. The same number may be posted in addition.
@@ -38,6 +39,8 @@ pub struct Fact {
     pub clears: CastCircle,
     /// The suspects in a mystery to whom it points.
     pub accuses: CastCircle,
+    /// Caches the result of [`Self::language`].
+    pub(crate) language: OnceLock<Option<String>>,
 }
 
 /// The question that a mystery offers for a fact.
@@ -86,7 +89,15 @@ impl Fact {
             question: FactQuestion::default(),
             clears: CastCircle::default(),
             accuses: CastCircle::default(),
+            language: OnceLock::new(),
         }
+    }
+
+    /// The tag of the text's language, if it is recognisable. It is detected only once, because detection is slow and
+    /// every reply is compared with dozens of facts.
+    pub fn language(&self, phrases: &CrisisHelp) -> Option<&str> {
+        let detect = || phrases.language_of(&[&self.text]).map(|it| it.tag.clone());
+        self.language.get_or_init(detect).as_deref()
     }
 
     pub fn is_secret(&self) -> bool {
