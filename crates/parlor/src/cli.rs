@@ -159,12 +159,12 @@ pub(crate) enum Command {
         after_help = "Examples:\n  parlor fault\n  parlor fault broker-away --for 20s\n  parlor fault lose --share 0.5\n  parlor fault off"
     )]
     Fault(commands::fault::FaultArgs),
-    /// Learn about queues: list the lessons, start one, check your work
+    /// Learn about queues: list the lessons, start one, check your work (not on Windows)
     #[command(
         after_help = "Examples:\n  parlor lesson\n  parlor lesson 2\n  parlor lesson check 2\n\nRabbitMQ, Kafka and PostgreSQL are those of --bus and --store, else the class's, else those of this machine."
     )]
     Lesson(parlor_lesson::LessonArgs),
-    /// Print a service file that starts a server at boot
+    /// Print a service file that starts a server at boot (not on Windows)
     #[command(
         after_help = "Example:\n  parlor service systemd friends --keep-going | sudo tee /etc/systemd/system/parlor.service\n\nThe server runs as you, in this directory, with its parlor.toml and .env."
     )]
