@@ -185,11 +185,17 @@ async fn main() -> anyhow::Result<()> {
 
     report.write(&options.out)?;
     println!("\n{}", report.markdown());
+
+    let worse = released.worse(&report.figures, &report.machine);
     if options.release {
+        for figure in &worse {
+            eprintln!(
+                "warning: recording a figure that is worse than in the last release: {figure}"
+            );
+        }
         return released.replace(&report, &options.released);
     }
 
-    let worse = released.worse(&report.figures, &report.machine);
     ensure!(
         worse.is_empty(),
         "worse than in the last release (if the machine was busy, run them again):\n  {}",
