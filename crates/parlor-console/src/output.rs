@@ -24,13 +24,17 @@ fn open(path: &Path, force: bool, options: &mut OpenOptions) -> anyhow::Result<F
         .create_new(!force)
         .create(force)
         .truncate(force);
-    match files::check_name(path).and_then(|()| options.open(path)) {
+    files::check_name(path).with_context(|| unwritable(path))?;
+
+    match options.open(path) {
         Ok(file) => Ok(file),
         Err(error) if error.kind() == ErrorKind::AlreadyExists => bail!(
             "'{}' is there already: choose another name, or replace it with --force",
             path.display()
         ),
-        Err(error) => Err(error).with_context(|| unwritable(path)),
+        Err(error) => files::check_unused(path)
+            .and(Err(error))
+            .with_context(|| unwritable(path)),
     }
 }
 

@@ -6,6 +6,7 @@ use super::parquet::Parquet;
 use super::table_writer::{Csv, TableWriter, create};
 use anyhow::{Context, bail};
 use clap::ValueEnum;
+use parlor_console::output::unwritable;
 use parlor_experiments::report::{ConditionModelUse, ModelDescription, StudyReport};
 use parlor_experiments::tables::Table;
 use parlor_experiments::{Comparison, FinishedRun, Study};
@@ -190,7 +191,8 @@ impl Export {
     }
 }
 
-/// Creates the directory. A non-empty one is accepted with `force`, or with `resume` if it holds results.
+/// Creates the directory. A non-empty one is accepted with `force`, or with `resume` if it holds results. Fails
+/// if an earlier result can't be replaced, while all of them are still there.
 pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Result<()> {
     let shown = dir.display();
     let made = parlor_os::files::check_name(dir).and_then(|()| std::fs::create_dir_all(dir));
@@ -200,8 +202,12 @@ pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Resu
         .iter()
         .any(|file| dir.join(file).is_file());
     if force || resume && has_results || entries.next().is_none() {
+        for file in earlier_results(dir)? {
+            parlor_os::files::check_unused(&file).with_context(|| unwritable(&file))?;
+        }
         return Ok(());
     }
+
     let resume_hint = if has_results {
         ", continue with --resume"
     } else {
@@ -212,9 +218,16 @@ pub(super) fn prepare_dir(dir: &Path, force: bool, resume: bool) -> anyhow::Resu
     );
 }
 
-/// Deletes earlier results, and nothing else, so that results are never mixed. The copy of the experiment's file
-/// stays until it is overwritten, because it may be the file being run.
+/// Deletes earlier results, and nothing else, so that results are never mixed.
 fn clear(dir: &Path) -> anyhow::Result<()> {
+    for file in earlier_results(dir)? {
+        std::fs::remove_file(&file).with_context(|| unwritable(&file))?;
+    }
+    Ok(())
+}
+
+/// The files of earlier results. The copy of the experiment's file is left out, because it may be the file being run.
+fn earlier_results(dir: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let is_table = |stem: &str| Table::ALL.iter().any(|table| table.name() == stem);
     let is_graph = |stem: &str| stem.starts_with("follows-") || stem.starts_with("cascade-");
     let ours = |name: &str| match name.rsplit_once('.') {
@@ -222,13 +235,15 @@ fn clear(dir: &Path) -> anyhow::Result<()> {
         Some((stem, "graphml")) => is_table(stem) || is_graph(stem),
         _ => [MANIFEST, REPORT, DESCRIPTION].contains(&name),
     };
+
+    let mut files = Vec::new();
     for entry in std::fs::read_dir(dir)? {
         let entry = entry?;
         if entry.file_name().to_str().is_some_and(ours) {
-            std::fs::remove_file(entry.path())?;
+            files.push(entry.path());
         }
     }
-    Ok(())
+    Ok(files)
 }
 
 fn hash(path: &Path) -> anyhow::Result<String> {

@@ -51,6 +51,14 @@ fn locked(file: File) -> Option<File> {
     }
 }
 
+/// Checks that no other program keeps this file from being replaced or deleted. On Unix, none can.
+///
+/// # Errors
+/// On Windows, fails with `ResourceBusy` if the file stays open for more than a moment. A missing file is no error.
+pub fn check_unused(_path: &Path) -> io::Result<()> {
+    Ok(())
+}
+
 /// Renames a file or directory, and replaces a file at `to`. On Windows this may wait a moment for other readers.
 ///
 /// # Errors

@@ -15,9 +15,9 @@ use windows_sys::Win32::Storage::FileSystem::{
 
 /// Windows can't lock a directory, so this file in it is locked instead.
 const DIRECTORY_LOCK_FILE: &str = ".parlor.lock";
-/// How long a rename waits for a file that is in use, and how often it tries meanwhile.
-const RENAME_PATIENCE: Duration = Duration::from_secs(2);
-const RENAME_PAUSE: Duration = Duration::from_millis(5);
+/// How long to wait for a file that is in use, and how often to try meanwhile.
+const IN_USE_PATIENCE: Duration = Duration::from_secs(2);
+const IN_USE_PAUSE: Duration = Duration::from_millis(5);
 
 pub fn check_name(path: &Path) -> io::Result<()> {
     let names = path.components().filter_map(|part| match part {
@@ -76,20 +76,45 @@ pub fn open_locked(path: &Path, options: &mut OpenOptions) -> io::Result<Option<
     }
 }
 
+pub fn check_unused(path: &Path) -> io::Result<()> {
+    retry_while_in_use(|| check_unused_now(path))
+}
+
+/// Opening a file without sharing it fails if anybody else has it open.
+fn check_unused_now(path: &Path) -> io::Result<()> {
+    match File::options().read(true).share_mode(0).open(path) {
+        Err(error) if error.raw_os_error() == Some(ERROR_SHARING_VIOLATION.cast_signed()) => {
+            let why = "another program has it open: close it there, and try again";
+            Err(io::Error::new(io::ErrorKind::ResourceBusy, why))
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Windows may refuse while anybody has one of the files open: another thread, an editor or a virus scanner.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    let renamed = retry_while_in_use(|| fs::rename(from, to));
+    if renamed.is_err() {
+        // Windows reports an open target as "access denied", which suggests the wrong remedy.
+        check_unused_now(to)?;
+    }
+    renamed
+}
+
+fn retry_while_in_use(attempt: impl Fn() -> io::Result<()>) -> io::Result<()> {
     let is_in_use = |error: &io::Error| {
         let code = error.raw_os_error().map(i32::cast_unsigned);
-        matches!(code, Some(ERROR_ACCESS_DENIED | ERROR_SHARING_VIOLATION))
+        error.kind() == io::ErrorKind::ResourceBusy
+            || matches!(code, Some(ERROR_ACCESS_DENIED | ERROR_SHARING_VIOLATION))
     };
 
     let began = Instant::now();
     loop {
-        match fs::rename(from, to) {
-            Err(error) if is_in_use(&error) && began.elapsed() < RENAME_PATIENCE => {
-                std::thread::sleep(RENAME_PAUSE);
+        match attempt() {
+            Err(error) if is_in_use(&error) && began.elapsed() < IN_USE_PATIENCE => {
+                std::thread::sleep(IN_USE_PAUSE);
             }
-            renamed => return renamed,
+            result => return result,
         }
     }
 }
@@ -139,6 +164,27 @@ mod tests {
         ] {
             check_name(Path::new(path)).unwrap();
         }
+    }
+
+    #[test]
+    fn a_file_that_another_program_holds_is_reported_as_busy() {
+        let dir = tempfile::tempdir().unwrap();
+        let [path, next] = ["summary.csv", "next"].map(|name| dir.path().join(name));
+        check_unused(&path).unwrap();
+        fs::write(&path, "old").unwrap();
+        fs::write(&next, "new").unwrap();
+
+        let held = File::options()
+            .read(true)
+            .share_mode(FILE_SHARE_READ)
+            .open(&path)
+            .unwrap();
+        for result in [check_unused(&path), rename(&next, &path)] {
+            assert_eq!(result.unwrap_err().kind(), io::ErrorKind::ResourceBusy);
+        }
+
+        drop(held);
+        check_unused(&path).unwrap();
     }
 
     #[test]

@@ -206,7 +206,11 @@ impl EditedFile {
 
 pub(super) fn unwritable(path: &Path, error: &io::Error) -> EditorError {
     let path = path.display();
-    EditorError::Refused(if error.kind() == io::ErrorKind::InvalidFilename {
+    let has_remedy = matches!(
+        error.kind(),
+        io::ErrorKind::InvalidFilename | io::ErrorKind::ResourceBusy
+    );
+    EditorError::Refused(if has_remedy {
         format!("'{path}' can't be written: {error}")
     } else {
         format!("'{path}' can't be written ({error}): let the server write to that directory")

@@ -61,7 +61,7 @@ fn into_sqlite(path: &Path, file: &Path, args: &RestoreArgs) -> anyhow::Result<(
         );
     }
     ensure!(
-        is_in_use(path) != Some(true),
+        is_in_use(path) != Some(true) && parlor_os::files::check_unused(path).is_ok(),
         "a server or another program has '{}' open: stop it first",
         path.display()
     );
