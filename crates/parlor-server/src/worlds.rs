@@ -340,7 +340,9 @@ pub fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
 /// A file's bytes; one with more than `max` is refused.
 pub fn read_at_most(path: &Path, max: u64) -> anyhow::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
+    let read = parlor_os::files::check_name(path)
+        .and_then(|()| File::open(path))
+        .and_then(|file| file.take(max + 1).read_to_end(&mut bytes));
     read.with_context(|| unreadable(path))?;
     if bytes.len() as u64 > max {
         bail!(

@@ -67,7 +67,10 @@ impl FromStr for SqliteOptions {
         let mut options = match path {
             "" => return Err(format!("'{url}' names no file: write sqlite:PATH")),
             ":memory:" => Self::memory(),
-            path => Self::file(path),
+            path => {
+                parlor_os::files::check_name(path.as_ref()).map_err(|error| error.to_string())?;
+                Self::file(path)
+            }
         };
         for pair in query.split('&').filter(|pair| !pair.is_empty()) {
             match pair {

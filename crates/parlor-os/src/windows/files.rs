@@ -26,7 +26,12 @@ pub fn check_name(path: &Path) -> io::Result<()> {
     });
     for name in names {
         if is_forbidden_on_windows(&name) {
-            let why = format!("Windows doesn't allow the file name {name:?}: choose another name");
+            let remedy = if name.contains(['*', '?']) {
+                "a wildcard works only outside quotes, and only if a file matches it"
+            } else {
+                "choose another name"
+            };
+            let why = format!("Windows doesn't allow the file name {name:?}: {remedy}");
             return Err(io::Error::new(io::ErrorKind::InvalidFilename, why));
         }
     }

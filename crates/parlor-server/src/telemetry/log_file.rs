@@ -50,6 +50,7 @@ impl Write for &LogFile {
 }
 
 fn open(path: &Path) -> io::Result<File> {
+    parlor_os::files::check_name(path)?;
     private::options().create(true).append(true).open(path)
 }
 

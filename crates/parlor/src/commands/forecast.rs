@@ -68,6 +68,9 @@ pub(crate) async fn run(config: &Config, args: ForecastArgs) -> anyhow::Result<E
     let begun = first.and_time(chrono::NaiveTime::MIN).and_utc();
     let clock = Arc::new(ManualClock::new(begun));
 
+    if let Some(file) = &args.keep {
+        parlor_os::files::check_name(file)?;
+    }
     let scratch = ScratchDir::new()?;
     let file = match &args.keep {
         Some(file) if file.exists() => {

@@ -69,6 +69,13 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
         return Err(EditorError::Refused(why.to_owned()));
     }
 
+    let new = format!("{slug}.{extension}");
+    if parlor_os::files::check_name(new.as_ref()).is_err() {
+        return Err(EditorError::Refused(format!(
+            "a picture is named after its character, and Windows doesn't allow '{new}': give the character another slug"
+        )));
+    }
+
     let dir = directory_of(&file.path).join(&faces);
     let names = Face::EXTENSIONS.map(|extension| format!("{slug}.{extension}"));
     let old: Vec<_> = names
@@ -81,7 +88,6 @@ fn store_picture(file: &EditedFile, slug: &Slug, bytes: Vec<u8>) -> EditorResult
         kept.map_err(|error| unwritable(&file.history, &error))?;
     }
 
-    let new = format!("{slug}.{extension}");
     write(file, &format!("{faces}/{new}"), &face.bytes)?;
     for name in old.into_iter().filter(|name| **name != new) {
         fs::remove_file(dir.join(name)).map_err(|error| unwritable(&dir, &error))?;

@@ -74,6 +74,7 @@ async fn from_catalogue(
 
 /// Embeds the card in the picture at `path` or, if there is none, in the character's own picture.
 fn with_picture(card: &Card, path: &Path) -> anyhow::Result<Vec<u8>> {
+    parlor_os::files::check_name(path)?;
     let exists = path.try_exists().with_context(|| unreadable(path))?;
     if exists {
         let picture = read_file(path)?;
