@@ -60,7 +60,7 @@ impl FromStr for SqliteOptions {
         let rest = url
             .strip_prefix("sqlite:")
             .ok_or_else(|| format!("'{url}' is not a sqlite address: write sqlite:PATH"))?;
-        let (place, query) = rest.split_once('?').unwrap_or((rest, ""));
+        let (place, query) = split_query(rest);
         let path = place
             .strip_prefix("//")
             .map_or(place, parlor_os::files::path_in_url);
@@ -90,12 +90,36 @@ impl FromStr for SqliteOptions {
     }
 }
 
+/// Separates a path from the options after it. The question mark in Windows' prefix for long paths belongs to the path.
+fn split_query(address: &str) -> (&str, &str) {
+    let unprefixed = address.strip_prefix(r"\\?\").unwrap_or(address);
+    match unprefixed.split_once('?') {
+        Some((_, query)) => (&address[..address.len() - query.len() - 1], query),
+        None => (address, ""),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     fn parse(url: &str) -> Result<SqliteOptions, String> {
         url.parse()
+    }
+
+    #[test]
+    fn the_prefix_of_a_long_windows_path_does_not_begin_the_options() {
+        let path = r"\\?\C:\a\b.db";
+        assert_eq!(split_query(path), (path, ""));
+        assert_eq!(
+            split_query(&format!("{path}?lines=kept")),
+            (path, "lines=kept")
+        );
+    }
+
+    #[test]
+    fn a_name_with_a_colon_is_refused_only_on_windows() {
+        assert_eq!(parse("sqlite:run 10:30.db").is_err(), cfg!(windows));
     }
 
     #[test]
