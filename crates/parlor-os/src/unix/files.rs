@@ -3,7 +3,7 @@
 use rustix::fs::{Access, access, statvfs};
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Checks that this system can have a file at this path. Call it before using a name that comes from a world or a
 /// person. Unix needs no check, because it reports a bad name itself.
@@ -12,6 +12,11 @@ use std::path::Path;
 /// On Windows, names the part of the path that is forbidden there.
 pub fn check_name(_path: &Path) -> io::Result<()> {
     Ok(())
+}
+
+/// The path in a form that doesn't depend on its case, if this system ignores case. Use it as a key, not to open the file.
+pub fn fold_case(path: &Path) -> PathBuf {
+    path.to_owned()
 }
 
 /// The file path in what follows `scheme://` in a URL.

@@ -5,7 +5,7 @@ use crate::is_forbidden_on_windows;
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::os::windows::fs::OpenOptionsExt;
-use std::path::{Component, Path};
+use std::path::{Component, Path, PathBuf};
 use std::ptr::null_mut;
 use std::time::{Duration, Instant};
 use windows_sys::Win32::Foundation::{ERROR_ACCESS_DENIED, ERROR_SHARING_VIOLATION};
@@ -36,6 +36,10 @@ pub fn check_name(path: &Path) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+pub fn fold_case(path: &Path) -> PathBuf {
+    path.to_string_lossy().to_lowercase().into()
 }
 
 /// A URL has a slash before the drive: `scheme:///C:/file`.

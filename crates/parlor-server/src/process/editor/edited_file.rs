@@ -58,7 +58,8 @@ impl EditedFile {
             directory_of(&path).join(".earlier")
         } else {
             // Files in different directories may hold worlds of the same name.
-            let place = hex(&Sha256::digest(path.as_os_str().as_encoded_bytes())[..4]);
+            let key = parlor_os::files::fold_case(&path);
+            let place = hex(&Sha256::digest(key.as_os_str().as_encoded_bytes())[..4]);
             data_dir
                 .join("earlier-worlds")
                 .join(format!("{name}-{place}"))
