@@ -20,7 +20,7 @@ const CHARACTER_BYTES_MAX: usize = 4;
 const DECLARATION_BYTES: usize = 1 << 10;
 
 /// The UTF-8 byte order mark.
-const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
+pub const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnreadableText {
@@ -54,6 +54,34 @@ pub fn decode(bytes: &[u8]) -> Result<DecodedText<'_>, UnreadableText> {
     Ok(DecodedText {
         text,
         encoding: name_of(encoding),
+    })
+}
+
+/// True if the text begins with the byte order mark of UTF-8 or UTF-16, as Windows PowerShell writes it.
+pub fn has_bom(bytes: &[u8]) -> bool {
+    Encoding::for_bom(bytes).is_some()
+}
+
+/// Converts a text with a byte order mark to plain UTF-8, and leaves any other unchanged. This is for secrets and
+/// certificates, whose encoding must never be guessed.
+pub fn without_bom(bytes: Vec<u8>) -> Vec<u8> {
+    let decoded = Encoding::for_bom(&bytes).and_then(|(encoding, length)| {
+        let text =
+            encoding.decode_without_bom_handling_and_without_replacement(&bytes[length..])?;
+        Some(text.into_owned().into_bytes())
+    });
+    decoded.unwrap_or(bytes)
+}
+
+/// Reads a key or a password, which must be UTF-8 or have a byte order mark.
+pub fn read_secret(mut input: impl Read) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    input.read_to_end(&mut bytes)?;
+    String::from_utf8(without_bom(bytes)).map_err(|_| {
+        io::Error::new(
+            io::ErrorKind::InvalidData,
+            "its encoding is unknown: save it as UTF-8",
+        )
     })
 }
 
@@ -551,6 +579,22 @@ mod tests {
         let place = |c: char| table.chars().position(|known| known == c).unwrap();
         let byte = |c: char| u8::try_from(place(c)).unwrap();
         text.chars().map(byte).collect()
+    }
+
+    #[test]
+    fn a_secret_is_decoded_by_its_byte_order_mark_and_never_by_a_guess() {
+        let marked = "\u{feff}Grüße\r\n";
+        for bytes in [
+            "Grüße\r\n".into(),
+            marked.into(),
+            utf_16(marked, false),
+            utf_16(marked, true),
+        ] {
+            assert_eq!(read_secret(bytes.as_slice()).unwrap(), "Grüße\r\n");
+        }
+
+        let error = read_secret(&*WINDOWS_1252.encode(GERMAN).0).unwrap_err();
+        assert!(error.to_string().contains("save it as UTF-8"), "{error}");
     }
 
     #[test]

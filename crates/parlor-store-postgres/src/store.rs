@@ -7,7 +7,8 @@ use crate::pooler::{self, Connector};
 use crate::recent::Recent;
 use crate::spare::SpareConnection;
 use parking_lot::Mutex;
-use parlor_model::Clock;
+use parlor_model::text::percent_decoded;
+use parlor_model::{Clock, encoding};
 use parlor_ports::faults::FaultSwitches;
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
@@ -232,7 +233,22 @@ fn plain_options(url: &str) -> PortResult<PgConnectOptions> {
         None => connect.application_name("parlor"),
         Some(_) => connect,
     };
+    let connect = match converted_root_certificates(url) {
+        Some(pem) => connect.ssl_root_cert_from_pem(pem),
+        None => connect,
+    };
     Ok(connect.disable_statement_logging())
+}
+
+/// The contents of the URL's `sslrootcert` if it has a byte order mark, after which the driver finds no certificate. Any
+/// other file is left to the driver, which reads it again for each connection.
+fn converted_root_certificates(url: &str) -> Option<Vec<u8>> {
+    let (_, query) = url.split_once('?')?;
+    let file = query
+        .rsplit('&')
+        .find_map(|pair| pair.strip_prefix("sslrootcert="))?;
+    let pem = std::fs::read(percent_decoded(file).ok()?).ok()?;
+    encoding::has_bom(&pem).then(|| encoding::without_bom(pem))
 }
 
 fn connect_options(url: &str, options: &PostgresOptions) -> PortResult<PgConnectOptions> {

@@ -252,10 +252,10 @@ impl ProviderKeys {
     }
 }
 
-/// Reads a file, up to just over the maximum length of a key.
+/// Reads a file, up to just over the maximum length of a key in UTF-16, with a byte order mark and a line end.
 fn read_short(path: &str) -> std::io::Result<String> {
     let file = std::fs::File::open(path)?;
-    std::io::read_to_string(file.take(KEY_BYTES_MAX as u64 + 3))
+    parlor_model::encoding::read_secret(file.take(2 * (KEY_BYTES_MAX as u64 + 4)))
 }
 
 #[cfg(test)]
@@ -290,6 +290,16 @@ mod tests {
         assert_eq!(keys.get(Provider::OpenAi).unwrap().expose(), "sk-from-file");
         assert_eq!(keys.origin(Provider::OpenAi), Some("OPENAI_API_KEY_FILE"));
         assert_eq!(keys.get(Provider::Ollama), None);
+    }
+
+    #[test]
+    fn a_key_file_may_be_utf_16() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), b"\xff\xfes\0k\0\r\0\n\0").unwrap();
+
+        let keys = read(&[("OPENAI_API_KEY_FILE", file.path().to_str().unwrap())]).unwrap();
+
+        assert_eq!(keys.get(Provider::OpenAi).unwrap().expose(), "sk");
     }
 
     #[test]

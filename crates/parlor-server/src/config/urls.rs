@@ -13,7 +13,8 @@ pub(super) fn password(env: &Environment, variable: &str) -> anyhow::Result<Opti
     let Some(file) = value(&named) else {
         return Ok(None);
     };
-    let text = std::fs::read_to_string(&file)
+    let text = std::fs::File::open(&file)
+        .and_then(parlor_model::encoding::read_secret)
         .with_context(|| format!("{named}: '{file}' can't be read"))?;
     let password = text.trim_end_matches(['\r', '\n']);
     if password.is_empty() {

@@ -85,6 +85,27 @@ async fn a_servers_certificate_is_verified_against_sslrootcert() {
 
 #[tokio::test]
 #[ignore = "needs PostgreSQL: make test"]
+async fn sslrootcert_may_be_utf_16() {
+    let url = std::env::var("PARLOR_TEST_POSTGRES_TLS_URL").unwrap();
+    let (server, original) = url.split_once("&sslrootcert=").unwrap();
+    let pem =
+        format!("\u{feff}{}", std::fs::read_to_string(original).unwrap()).replace('\n', "\r\n");
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(
+        &file,
+        Vec::from_iter(pem.encode_utf16().flat_map(u16::to_le_bytes)),
+    )
+    .unwrap();
+
+    let url = format!("{server}&sslrootcert={}", file.path().display());
+    let connected = PostgresStore::connect(&url, PostgresOptions::default(), Arc::new(SystemClock));
+    let store = connected.await.unwrap();
+    assert_eq!(store.ping().await, Ok(()));
+    store.close().await;
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL: make test"]
 async fn the_error_for_missing_tables_says_how_to_create_them() {
     let place = Place::new();
     let store = place.store().await;
