@@ -18,6 +18,8 @@ const SAMPLE_BYTES: usize = 1 << 20;
 const CHARACTER_BYTES_MAX: usize = 4;
 /// How many leading bytes are searched for an encoding declaration.
 const DECLARATION_BYTES: usize = 1 << 10;
+/// A shorter start of a text in UTF-16 may look like UTF-8 by chance.
+const MIXED_START_BYTES_MIN: usize = 12;
 
 /// The UTF-8 byte order mark.
 pub const UTF_8_BOM: &[u8] = b"\xef\xbb\xbf";
@@ -32,6 +34,10 @@ pub enum UnreadableText {
     /// The detected encoding is only a guess, and the decoded words don't confirm it.
     #[error("this is not UTF-8 text, and {0} is only a guess: save it as UTF-8")]
     Unsure(&'static str),
+    #[error(
+        "its last lines are UTF-16, as PowerShell's >> adds them, but the rest is not: retype them in an editor"
+    )]
+    Mixed,
 }
 
 /// A decoded text and its original encoding.
@@ -95,6 +101,9 @@ fn detect(bytes: &[u8], is_whole: bool) -> Result<&'static Encoding, UnreadableT
     if bytes.starts_with(b"\xff\xfe\0\0") || bytes.starts_with(b"\0\0\xfe\xff") {
         return Err(UnreadableText::Unsupported("UTF-32"));
     }
+    if has_appended_utf_16(bytes) {
+        return Err(UnreadableText::Mixed);
+    }
     if let Some((encoding, _)) = Encoding::for_bom(bytes) {
         return Ok(encoding);
     }
@@ -127,6 +136,21 @@ fn guess(bytes: &[u8], is_whole: bool) -> &'static Encoding {
     let mut detector = chardetng::EncodingDetector::new(chardetng::Iso2022JpDetection::Deny);
     detector.feed(bytes, is_whole);
     detector.guess(None, chardetng::Utf8Detection::Deny)
+}
+
+/// True if the text begins with a line or a setting in UTF-8, and ends with a line in UTF-16.
+fn has_appended_utf_16(bytes: &[u8]) -> bool {
+    if !bytes.ends_with(b"\r\0\n\0") {
+        return false;
+    }
+    let start = bytes.split(|byte| *byte == 0).next().unwrap_or_default();
+    std::str::from_utf8(start).is_ok_and(|start| {
+        start.len() >= MIXED_START_BYTES_MIN
+            && start.contains(['\n', '='])
+            && start
+                .chars()
+                .all(|c| !c.is_control() || matches!(c, '\r' | '\n' | '\t'))
+    })
 }
 
 /// Only UTF-16 has a zero byte next to every space and newline.
@@ -595,6 +619,27 @@ mod tests {
 
         let error = read_secret(&*WINDOWS_1252.encode(GERMAN).0).unwrap_err();
         assert!(error.to_string().contains("save it as UTF-8"), "{error}");
+    }
+
+    #[test]
+    fn utf_16_that_was_appended_to_utf_8_is_refused() {
+        let added = utf_16("PARLOR_SEED=4\r\n", false);
+        for start in [
+            GERMAN,
+            "PARLOR_PACE=1s",
+            "\u{feff}[world]\r\nname = 'inn'\r\n",
+        ] {
+            let bytes = [start.as_bytes(), &added].concat();
+            assert_eq!(decode(&bytes), Err(UnreadableText::Mixed), "{start}");
+        }
+
+        for text in [
+            "PARLOR_SEED=4\r\n",
+            "Анастасия: да, и ты\r\n",
+            "你好: a b\r\n",
+        ] {
+            assert_eq!(decode(&utf_16(text, false)).unwrap().text, text);
+        }
     }
 
     #[test]
