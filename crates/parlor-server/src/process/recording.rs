@@ -4,12 +4,13 @@ use crate::worlds::{self, WithFiles};
 use anyhow::{Context, bail};
 use base64::prelude::{BASE64_STANDARD, Engine as _};
 use parlor_model::World;
+use parlor_model::encoding::{Utf8Reader, has_bom};
 use parlor_workers::WorldRuntime;
 use parlor_workers::replay::file::{ANGER_IS_AIMED, VERSION};
 use parlor_workers::replay::{PromptNotes, Recorder, Recording, RecordingHeader};
 use serde_json::Value;
 use std::fs::File;
-use std::io::BufReader;
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,8 +18,12 @@ use std::time::Duration;
 /// Reads a recording.
 pub fn read(path: &Path) -> anyhow::Result<Recording> {
     let context = || format!("'{}' can't be replayed", path.display());
-    let file = File::open(path).with_context(context)?;
-    Recording::read(BufReader::new(file)).with_context(context)
+    let mut file = BufReader::new(File::open(path).with_context(context)?);
+    // Without a mark the encoding is not guessed, because a killed process may have left half a character.
+    if has_bom(file.fill_buf().with_context(context)?) {
+        return Recording::read(Utf8Reader::new(file)).with_context(context);
+    }
+    Recording::read(file).with_context(context)
 }
 
 /// The header of the recording in `path`, if there is one: a continued run keeps its dice and its rules.

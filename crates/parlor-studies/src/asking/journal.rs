@@ -8,6 +8,7 @@ use anyhow::{Context, ensure};
 use parlor_console::output::{unreadable, unwritable};
 use parlor_experiments::report::ReplyOrigin;
 use parlor_model::TokenCount;
+use parlor_model::encoding::{UTF_8_BOM, UnreadableText, has_bom};
 use parlor_os::files;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -116,7 +117,7 @@ impl JournalFile {
         let mut lines = BufReader::new(&file);
         let mut line = Vec::new();
         let mut entries = HashMap::new();
-        let mut end = 0;
+        let mut end = skip_bom(&mut lines).with_context(|| unreadable(&path))?;
         let mut damaged = 0;
         let mut has_old_cuts = false;
         let mut spent: BTreeMap<_, ModelSpending> = BTreeMap::new();
@@ -339,6 +340,21 @@ impl ReplyJournal {
     }
 }
 
+/// Skips the byte order mark of UTF-8, and returns the position after it. UTF-16 is refused, because replies are found
+/// and appended by their position in the file.
+fn skip_bom(file: &mut impl BufRead) -> anyhow::Result<u64> {
+    let start = file.fill_buf()?;
+    if !has_bom(start) {
+        return Ok(0);
+    }
+    ensure!(
+        start.starts_with(UTF_8_BOM),
+        UnreadableText::Unsupported("UTF-16")
+    );
+    file.consume(UTF_8_BOM.len());
+    Ok(UTF_8_BOM.len() as u64)
+}
+
 fn file_of(path: &Path) -> PathBuf {
     if path.is_dir() {
         path.join(REPLIES)
@@ -378,6 +394,16 @@ fn locked(path: &Path) -> anyhow::Result<File> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_mark_of_utf_8_is_skipped_and_utf_16_is_refused_by_name() {
+        let mut marked = "\u{feff}{}\n".as_bytes();
+        assert_eq!(skip_bom(&mut marked).unwrap(), 3);
+        assert_eq!(marked, b"{}\n");
+
+        let error = skip_bom(&mut b"\xff\xfe{\0".as_slice()).unwrap_err();
+        assert_eq!(error.to_string(), "this is UTF-16 text: save it as UTF-8");
+    }
 
     #[test]
     fn an_older_reply_is_described_by_what_its_version_sent() {

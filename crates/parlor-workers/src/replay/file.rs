@@ -119,6 +119,10 @@ pub enum RecordingError {
     Io(std::io::Error),
     #[error("this is not a recording: its first line is not a header ({0})")]
     NoHeader(String),
+    #[error(
+        "the recording was saved in another encoding: save it as UTF-8 without a byte order mark"
+    )]
+    Encoding,
     #[error("the recording has version {found}, and this program reads versions up to {VERSION}")]
     Version { found: u32 },
     #[error("line {line} of the recording can't be read: {reason}")]
@@ -153,6 +157,9 @@ impl Recording {
         let mut line = Vec::new();
         if !next(&mut from, &mut line, 1)? {
             return Err(RecordingError::NoHeader("it is empty".to_owned()));
+        }
+        if parlor_model::encoding::has_bom(&line) {
+            return Err(RecordingError::Encoding);
         }
         let header = header(&line)?;
 
