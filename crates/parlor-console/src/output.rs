@@ -57,3 +57,33 @@ pub fn unreadable(path: &Path) -> String {
 pub fn unwritable(path: &Path) -> String {
     format!("'{}' can't be written", path.display())
 }
+
+/// A path as it must be typed in a suggested command: in quotes, if a shell would split or change it.
+pub fn as_argument(path: &Path) -> String {
+    let path = path.to_string_lossy();
+    let is_plain =
+        |c: char| c.is_alphanumeric() || std::path::is_separator(c) || ":._-".contains(c);
+    if path.chars().all(is_plain) {
+        path.into_owned()
+    } else if parlor_os::terminal::HAS_UNIX_SHELL {
+        format!("'{}'", path.replace('\'', r"'\''"))
+    } else {
+        format!("\"{path}\"")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_in_a_suggested_command_is_quoted_only_if_it_must_be() {
+        assert_eq!(as_argument(Path::new("inn/zoë.toml")), "inn/zoë.toml");
+        let quoted = if cfg!(windows) {
+            r#""Bo's inn""#
+        } else {
+            r"'Bo'\''s inn'"
+        };
+        assert_eq!(as_argument(Path::new("Bo's inn")), quoted);
+    }
+}

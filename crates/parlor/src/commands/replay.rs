@@ -5,7 +5,7 @@ use super::play::{PLAY, show, simulated_store};
 use crate::args::{ReplayArgs, TranscriptFormat};
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
-use parlor_console::output::unwritable;
+use parlor_console::output::{as_argument, unwritable};
 use parlor_engine::Engine;
 use parlor_model::{ManualClock, MessageId, World};
 use parlor_os::private;
@@ -37,8 +37,8 @@ pub(crate) async fn run(config: &Config, args: ReplayArgs) -> anyhow::Result<Exi
     if args.resume && recording.header.command != PLAY {
         bail!(
             "a server's recording is continued by the server: parlor up {} --record {}",
-            recording.header.file,
-            args.file.display()
+            as_argument(recording.header.file.as_ref()),
+            as_argument(&args.file)
         );
     }
 

@@ -5,7 +5,7 @@ use crate::commands::card::for_everybody;
 use crate::commands::open_store;
 use anyhow::{Context, bail};
 use parlor_console::ExitStatus;
-use parlor_console::output::{create, say, unwritable};
+use parlor_console::output::{as_argument, create, say, unwritable};
 use parlor_import::catalogue::CardImportError;
 use parlor_model::World;
 use parlor_server::config::Config;
@@ -48,7 +48,7 @@ pub(super) async fn run(config: &Config, args: &WorldImportArgs) -> anyhow::Resu
         "{} is in {}, {imported} characters are in its catalogue: parlor up {}",
         world.title,
         file.parent().unwrap_or(Path::new(".")).display(),
-        file.display()
+        as_argument(&file)
     ))?;
     Ok(status)
 }
