@@ -95,7 +95,8 @@ fn not_installed(program: &str) -> String {
         );
     }
     format!(
-        "{program} can't be started: install PostgreSQL's client programs, as new as the server"
+        "{program} can't be started: install PostgreSQL's client programs, as new as the server, and add their \
+         directory to PATH"
     )
 }
 
