@@ -213,15 +213,15 @@ fn a_recording_that_cannot_be_written_gives_its_reason_once() {
 
 #[test]
 fn a_recording_with_a_byte_order_mark_is_replayed_like_the_original() {
-    let dir = crate::cli::dir();
+    let dir = dir();
     let played = parlor(dir.path(), &["play", "--record", "run.jsonl"]);
     assert!(played.status.success());
     let path = dir.path().join("run.jsonl");
-    let marked = format!("\u{feff}{}", std::fs::read_to_string(&path).unwrap());
+    let marked = format!("\u{feff}{}", fs::read_to_string(&path).unwrap());
     let utf_16 = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
 
     for bytes in [utf_16, marked.into_bytes()] {
-        std::fs::write(&path, bytes).unwrap();
+        fs::write(&path, bytes).unwrap();
         let replayed = parlor(dir.path(), &["replay", "run.jsonl"]);
         assert_eq!(text(&replayed.stdout), text(&played.stdout));
     }
