@@ -300,6 +300,23 @@ async fn reading_never_upgrades_a_store_and_an_upgrade_saves_a_copy() {
 }
 
 #[tokio::test]
+async fn an_upgrade_removes_the_unfinished_copy_of_one_that_was_killed() {
+    let dir = unpacked("format-5");
+    let old = schema_version(&dir.path().join("parlor.db"));
+    let files = ["51.part", "51.part-journal", "mine.part", "51.gz"].map(|tail| {
+        dir.path()
+            .join(format!("parlor.db.schema-{old}.backup.{tail}"))
+    });
+    for file in &files {
+        std::fs::write(file, "half").unwrap();
+    }
+
+    let _ = parlor(&dir, "sqlite", "migrate").await.well();
+
+    assert_eq!(files.map(|file| file.exists()), [false, false, true, true]);
+}
+
+#[tokio::test]
 async fn the_doctor_does_not_describe_a_store_that_the_server_does_not_use() {
     let (used, copy) = (unpacked("format-12"), unpacked("format-12"));
     let up = "up --quiet --no-start --listen=127.0.0.1:0";

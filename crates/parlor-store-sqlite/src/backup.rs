@@ -74,15 +74,42 @@ fn save_before_upgrade(connection: &Connection, version: usize) {
     match save(connection, Path::new(file), &part)
         .and_then(|()| Ok(parlor_os::files::rename(&part, Path::new(&copy))?))
     {
-        Ok(()) => tracing::warn!(
-            "upgrading the store. A copy that the earlier version can open is at '{copy}': delete it when you no \
-             longer need a way back"
-        ),
+        Ok(()) => {
+            remove_unfinished(Path::new(&copy));
+            tracing::warn!(
+                "upgrading the store. A copy that the earlier version can open is at '{copy}': delete it when you no \
+                 longer need a way back"
+            );
+        }
         Err(error) => {
             // The file may never have been created.
             let _ = std::fs::remove_file(&part);
             tracing::warn!(%error, "upgrading the store without a copy, because none can be saved");
         }
+    }
+}
+
+/// Removes what killed upgrades have left of this copy: `COPY.PID.part`, and SQLite's journal for it.
+fn remove_unfinished(copy: &Path) {
+    let is_unfinished = |file: &PathBuf| {
+        let numbered = file.with_extension("");
+        let process_id = numbered.extension().unwrap_or_default().to_string_lossy();
+        file.extension()
+            .is_some_and(|ending| ending == "part" || ending == "part-journal")
+            && process_id.parse::<u32>().is_ok()
+            && numbered.with_extension("") == copy
+    };
+
+    let Some(Ok(entries)) = copy.parent().map(std::fs::read_dir) else {
+        return;
+    };
+    for file in entries
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(is_unfinished)
+    {
+        // A file that stays only takes up room.
+        let _ = std::fs::remove_file(file);
     }
 }
 
