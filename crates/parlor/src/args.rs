@@ -115,7 +115,7 @@ pub(crate) struct RunArgs {
     #[arg(long, hide = true)]
     pub(crate) place: Option<uuid::Uuid>,
     /// Lower the priority of this process (0 to 19, as with `nice`)
-    #[arg(long, hide = true, default_value_t = 0, value_parser = clap::value_parser!(i32).range(0..=19))]
+    #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(i32).range(0..=19))]
     pub(crate) nice: i32,
     /// For jobs: start one conversation in worlds that only start on request, too
     #[arg(long, hide = true)]
