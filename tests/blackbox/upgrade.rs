@@ -8,11 +8,12 @@ use parlor_blackbox::{
     Api, Database, Scratch, Server, Setting, Signed, Socket, TestWorld, command, ended, repeats,
     until,
 };
+use parlor_store_postgres::apply_migrations;
 use rusqlite::types::Value as SqlValue;
 use serde_json::json;
-use sqlx::migrate::Migrator;
+use sqlx::migrate::{Migration, MigrationType, Migrator};
 use sqlx::postgres::PgConnection;
-use sqlx::{AssertSqlSafe, Connection, Row};
+use sqlx::{AssertSqlSafe, Connection, Row, SqlSafeStr, SqlStr};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -453,6 +454,53 @@ fn expansion(columns: &Columns, number: &str) -> String {
     sql + "CREATE TABLE of_tomorrow (id integer PRIMARY KEY);\n"
 }
 
+/// A migration of a later version of the program.
+fn future_migration(sql: String) -> Migrator {
+    let sql = AssertSqlSafe(sql).into_sql_str();
+    let migration = Migration::new(9999, "tomorrow".into(), MigrationType::Simple, sql, false);
+    let mut migrator = Migrator::with_migrations(vec![migration]);
+    migrator.set_ignore_missing(true);
+    migrator
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn a_migration_yields_to_a_transaction_that_locks_tables_in_the_opposite_order() {
+    for pooler_begin in [None, Some(SqlStr::from_static("BEGIN"))] {
+        let database = Database::fresh().await;
+        let mut server = PgConnection::connect(&database.url).await.unwrap();
+        let mut migrating = PgConnection::connect(&database.url).await.unwrap();
+        // With its own check for deadlocks put off, a busy machine can't make this session the victim.
+        for sql in [
+            "CREATE TABLE one (); CREATE TABLE two (); SET deadlock_timeout = '1min'",
+            "BEGIN; SELECT FROM two",
+        ] {
+            sqlx::raw_sql(sql).execute(&mut server).await.unwrap();
+        }
+
+        let sql = "ALTER TABLE one ADD a int; ALTER TABLE two ADD b int".to_owned();
+        let migration = apply_migrations(&mut migrating, future_migration(sql), pooler_begin);
+        let transaction = async {
+            let waiting = "SELECT FROM pg_locks WHERE relation = 'two'::regclass AND NOT granted";
+            while sqlx::query(waiting)
+                .fetch_optional(&mut server)
+                .await
+                .unwrap()
+                .is_none()
+            {}
+            sqlx::raw_sql("SELECT FROM one; COMMIT")
+                .execute(&mut server)
+                .await
+        };
+        let (migrated, committed) = tokio::join!(migration, transaction);
+
+        migrated.unwrap();
+        committed.unwrap();
+        let columns = postgres_columns(&mut server).await;
+        assert_eq!((&*columns["one"][0], &*columns["two"][0]), ("a", "b"));
+    }
+}
+
 /// It goes on with what it has begun, and begins something new.
 async fn goes_on(server: &Server, before: &str) {
     let api = server.api().await;
@@ -497,16 +545,10 @@ async fn a_running_server_goes_on_while_the_schema_grows_and_an_older_one_does_n
         if on_postgres {
             let mut db = PgConnection::connect(&database.url).await.unwrap();
             let sql = expansion(&postgres_columns(&mut db).await, "bigint");
-            sqlx::raw_sql(AssertSqlSafe(sql))
-                .execute(&mut db)
+            apply_migrations(&mut db, future_migration(sql), None)
                 .await
                 .unwrap();
-            sqlx::query(
-                "INSERT INTO _sqlx_migrations VALUES (9999, 'tomorrow', now(), true, '', 0)",
-            )
-            .execute(&mut db)
-            .await
-            .unwrap();
+            db.close().await.unwrap();
         } else {
             let db = rusqlite::Connection::open(scratch.dir().join("data/parlor.db")).unwrap();
             db.busy_timeout(std::time::Duration::from_secs(20)).unwrap();

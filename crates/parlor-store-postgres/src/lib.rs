@@ -43,6 +43,7 @@ mod decode;
 mod error;
 mod history;
 mod ledger;
+mod migration_locks;
 mod own_objects;
 mod parameter;
 mod pooler;
@@ -56,6 +57,7 @@ mod store;
 mod transfer;
 mod travel;
 
+pub use migration_locks::apply_migrations;
 pub use own_objects::{MIGRATIONS_TABLE, OwnObjects};
 pub use schema::schema_version;
 pub use store::{PostgresOptions, PostgresStore};

@@ -1,5 +1,6 @@
 //! The schema: creating it, comparing it with this program's migrations, and repairing it after a restore.
 
+use crate::migration_locks::{LOCK_RETRIES_MAX, apply_migrations, is_lock_conflict};
 use crate::store::PostgresStore;
 use include_dir::{Dir, File, include_dir};
 use parlor_ports::{PortError, PortResult};
@@ -71,12 +72,6 @@ pub(crate) fn sql_of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Vec<&'static
     Ok(all)
 }
 
-/// Lets only one process migrate at a time. A session caches that a schema is missing until it next locks a table.
-/// Without the second statement, it would try to create the schema that the previous process has just created.
-const LOCK_SQL: &str = "
-SELECT pg_advisory_xact_lock(hashtextextended('parlor migrations', 0));
-SELECT FROM pg_catalog.pg_namespace LIMIT 0";
-
 /// After a restore into another server, the log may carry transaction ids that this server has not reached, and
 /// would hide everything until it does. This makes those changes the oldest instead. Nothing committed on this
 /// server is at or above the snapshot's upper bound.
@@ -125,10 +120,7 @@ impl PostgresStore {
             migrator.create_schema(schema.to_string());
         }
 
-        let result = match self.pooler_begin() {
-            None => migrator.run_direct(None, &mut connection, false).await,
-            Some(begin) => migrate_at_once(&mut connection, begin, &mut migrator).await,
-        };
+        let result = apply_migrations(&mut connection, migrator, self.pooler_begin()).await;
         result.map_err(|error| self.migration_failed(WHAT, error))?;
 
         let failed = |error| self.failed(WHAT, &error);
@@ -145,6 +137,14 @@ impl PostgresStore {
 
     fn migration_failed(&self, what: &str, error: MigrateError) -> PortError {
         match error {
+            error if is_lock_conflict(&error) => PortError::retryable(
+                what,
+                format!(
+                    "another session has kept a table locked for {} seconds: wait for a running backup to finish, or \
+                     end the long transaction that pg_stat_activity shows, and migrate again",
+                    LOCK_RETRIES_MAX.as_secs()
+                ),
+            ),
             MigrateError::VersionMissing(version) => newer(what, version),
             MigrateError::VersionMismatch(version) => edited(what, version),
             MigrateError::Execute(error) => self.failed(what, &error),
@@ -154,20 +154,6 @@ impl PostgresStore {
             other => PortError::terminal(what, other),
         }
     }
-}
-
-/// Migrates in one transaction, which holds the lock and the settings. For poolers that may give the next
-/// transaction a different connection.
-async fn migrate_at_once(
-    connection: &mut PgConnection,
-    begin: SqlStr,
-    migrator: &mut Migrator,
-) -> Result<(), MigrateError> {
-    let mut transaction = connection.begin_with(begin).await?;
-    sqlx::raw_sql(LOCK_SQL).execute(&mut *transaction).await?;
-    migrator.set_locking(false);
-    migrator.run_direct(None, &mut *transaction, false).await?;
-    Ok(transaction.commit().await?)
 }
 
 /// See [`RESTORED_LOG_SQL`]. Returns the number of changes repaired.
