@@ -16,8 +16,6 @@ use std::sync::Arc;
 /// share of them.
 const SHARED_WORDS_MIN: usize = 3;
 const SHARE_MIN: f32 = 0.4;
-/// The share of a fact's words that an answer must have if the player is owed that fact.
-const OWED_SHARE_MIN: f32 = 0.8;
 /// Maximum number of facts that a model is asked to confirm after one reply.
 const CANDIDATES_MAX: usize = 3;
 
@@ -108,17 +106,6 @@ impl PlotOutlook {
         self.owed.as_ref().map(|known| (&known.fact, known.words()))
     }
 
-    /// True if a model's answer has nearly all the words of the fact that it must tell. A small model may confirm a
-    /// telling that lacks the very detail which is the clue.
-    pub fn has_owed_details(&self, scene: &TellingScene, answer: &str) -> bool {
-        let of_answer = TermSet::of(answer);
-        let own_name = TermSet::of(&scene.me.name);
-        self.owed().is_some_and(|(fact, words)| {
-            let mut wordings = [&fact.text, words].into_iter().map(TermSet::of);
-            wordings.any(|terms| terms.without(&own_name).share_in(&of_answer) >= OWED_SHARE_MIN)
-        })
-    }
-
     /// The facts that a script has recited.
     pub fn recited(&self, answer: &str) -> Vec<Arc<Fact>> {
         let recited = self
@@ -127,7 +114,8 @@ impl PlotOutlook {
         recited.map(|known| known.fact.clone()).collect()
     }
 
-    /// The facts that a model's reply may have told, and that would be news, likeliest first.
+    /// The facts that a model's reply may have told, and that would be news, likeliest first. The fact that it must
+    /// tell is always among them.
     pub fn maybe_told(&self, scene: &TellingScene, reply: &str) -> Vec<Arc<Fact>> {
         let of_reply = TermSet::of(reply);
         let own_name = TermSet::of(&scene.me.name);
@@ -157,8 +145,16 @@ impl PlotOutlook {
         }
 
         candidates.sort_by(|one, other| other.0.cmp(&one.0).then(other.1.total_cmp(&one.1)));
-        let likeliest = candidates.into_iter().take(CANDIDATES_MAX);
-        likeliest.map(|(.., fact)| fact).collect()
+        let owed = self.owed.as_ref().map(|known| &known.fact);
+        let others = candidates
+            .into_iter()
+            .map(|(.., fact)| fact)
+            .filter(|fact| owed.is_none_or(|owed| owed.id != fact.id));
+        owed.cloned()
+            .into_iter()
+            .chain(others)
+            .take(CANDIDATES_MAX)
+            .collect()
     }
 
     fn tellable(&self) -> impl Iterator<Item = &KnownFact> {

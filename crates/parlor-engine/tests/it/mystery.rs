@@ -217,19 +217,10 @@ fn a_general_question_is_not_taken_for_a_note_that_shares_its_words() {
 }
 
 #[test]
-fn a_models_answer_to_a_topic_must_have_nearly_all_the_words_of_its_fact() {
+fn a_model_is_asked_about_the_fact_of_a_topic_whatever_its_answer_says() {
     let (_, outlook, scene) = Player::new("").turn("ben", "What about the glove?");
-    for (answer, has_details) in [
-        ("On the terrace I found a glove, sir, of Mrs Ashby.", true),
-        ("I found a glove on the terrace.", false),
-        ("Nothing odd at all.", false),
-    ] {
-        assert_eq!(
-            outlook.has_owed_details(&scene, answer),
-            has_details,
-            "{answer}"
-        );
-    }
+    let candidates = outlook.maybe_told(&scene, "Her ladyship's mitten lay outside.");
+    assert_eq!(candidates[0].id, outlook.owed().unwrap().0.id);
 }
 
 #[test]

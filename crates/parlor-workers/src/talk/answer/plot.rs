@@ -31,8 +31,8 @@ pub(super) struct AnswerPlot {
 
 impl AnswerPlot {
     /// The facts that an answer revealed and the actions that it took. A model's answer counts as revealing a fact only
-    /// if the model confirms that, so in doubtful cases a secret stays hidden. If it has left out details of a fact that the
-    /// player is owed, the author's words for that fact are added to it.
+    /// if the model confirms that, so in doubtful cases a secret stays hidden. If it doesn't confirm a fact that the
+    /// player is owed, the author's words for that fact are added to the answer.
     pub(super) async fn outcome(
         &self,
         model: Option<&dyn ChatModel>,
@@ -59,16 +59,14 @@ impl AnswerPlot {
             }
         }
 
-        if let Some((fact, words)) = self.outlook.owed() {
-            let is_confirmed = told.iter().any(|one| one.id == fact.id);
-            let is_told = is_confirmed && self.outlook.has_owed_details(&self.scene, &said.text);
-            if !is_told && !said.text.contains(words) {
+        if let Some((fact, words)) = self.outlook.owed()
+            && told.iter().all(|one| one.id != fact.id)
+        {
+            if !said.text.contains(words) {
                 said.text.push(' ');
                 said.text.push_str(words);
             }
-            if !is_confirmed {
-                told.push(fact.clone());
-            }
+            told.push(fact.clone());
         }
         self.outlook.outcome(&self.scene, said, &told)
     }
