@@ -15,16 +15,6 @@ const MARKED_TURNS_MAX: usize = 3;
 /// The first OpenAI model version that accepts marks.
 const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
 
-/// This is far smaller than the context of any model that accepts marks.
-const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
-
-/// Returns the context size to assume for a model that accepts marks but does not report its context, as is the case
-/// with OpenAI's. A short history is trimmed often, and every trim invalidates the cache, so a long cached history
-/// costs less.
-pub(super) fn assumed_context(model: &NamedModel) -> Option<u32> {
-    MarkStyle::of(model).map(|_| ASSUMED_CONTEXT_TOKENS)
-}
-
 /// The provider whose style of marks a model accepts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum MarkStyle {

@@ -31,6 +31,15 @@ const NAMES: [&str; 8] = [
     "/inputTokenLimit",
 ];
 
+/// Smaller than the context of the usual hosted models.
+const ASSUMED_CONTEXT_TOKENS: u32 = 32_768;
+
+/// The size to assume for a model that reports none. Local servers report theirs, so such a model is nearly always
+/// hosted, and otherwise its size is learned when it rejects a prompt. Ollama would cut the prompt without saying so.
+pub(super) fn assumed_context(model: &NamedModel) -> Option<u32> {
+    (model.provider() != Provider::Ollama).then_some(ASSUMED_CONTEXT_TOKENS)
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct ContextSize {
     pub(super) tokens: u32,

@@ -33,7 +33,6 @@ use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
 
-use super::caches;
 use super::context::ReportedContext;
 use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
@@ -294,7 +293,7 @@ impl Transport {
         ModelHabits {
             prompt_tokens_max: learned.size.prompt_tokens_max(now),
             ignores_tools: self.context.ignores_tools(),
-            assumed_context: caches::assumed_context(&self.model),
+            assumed_context: super::context::assumed_context(&self.model),
             ..learned.settings.habits(&self.model)
         }
     }

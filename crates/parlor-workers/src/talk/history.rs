@@ -11,7 +11,7 @@ use parlor_model::{Character, LineCare, MessageId, World};
 use parlor_ports::PortResult;
 use std::sync::Arc;
 
-/// A model gets between one and two blocks of a long talk, so that the start rarely moves and can be cached.
+/// A model gets up to two blocks of a long talk. The start moves by half a block at a time, so that it can be cached.
 const BLOCK_LINES_MIN: u32 = 128;
 const BLOCK_LINES_MAX: u32 = 1_000;
 /// A block has one line for this many tokens of the model's context. Lines of usual length overfill the context then,
@@ -68,7 +68,8 @@ impl HistorySpan {
     pub(crate) fn through(through: u32, world: &World, reader: HistoryReader) -> Self {
         let after = match reader {
             HistoryReader::Model { block_lines } => {
-                (through / block_lines).saturating_sub(1) * block_lines
+                let step = block_lines / 2;
+                (through / step).saturating_sub(3) * step
             }
             HistoryReader::Script => {
                 through.saturating_sub(world.memory.window.max(SCRIPTED_LINES))

@@ -15,6 +15,7 @@ mod memories;
 mod note;
 mod outline;
 mod personas;
+mod trimming;
 
 use super::card::SpeakerTexts;
 use super::client::ClientLayout;
@@ -48,9 +49,6 @@ const HELLO_MEMORY_TOKENS_MIN: usize = 300;
 /// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
-/// When the history is full it is trimmed to 1/n of its budget, keeping a minimum number of lines.
-const KEPT_SHARE: usize = 3;
-const KEPT_LINES_MIN: usize = 3;
 
 /// The parts of a prompt, and the token budget of each.
 pub(in crate::llm) struct ChatLayout<'a> {
@@ -238,29 +236,9 @@ impl<'a> ChatLayout<'a> {
         NOTE_TOKENS + reminder + note + self.memory_tokens + lore + self.plot_tokens()
     }
 
-    /// How many of the oldest lines don't fit. They are dropped in blocks, at the same boundaries every time the
-    /// conversation is laid out.
+    /// How many of the oldest lines don't fit.
     fn lines_out_of_sight(&self) -> usize {
-        let costs = &self.line_tokens;
-        let mut first = 0;
-        let mut tokens = 0;
-        for (last, cost) in costs.iter().enumerate() {
-            tokens += cost;
-            let is_full = tokens > self.history_tokens;
-            while is_full && first < last {
-                let is_enough = if last - first < KEPT_LINES_MIN {
-                    tokens <= self.history_tokens
-                } else {
-                    tokens <= self.history_tokens / KEPT_SHARE
-                };
-                if is_enough {
-                    break;
-                }
-                tokens -= costs[first];
-                first += 1;
-            }
-        }
-        first
+        trimming::first_kept(&self.line_tokens, self.history_tokens)
     }
 
     fn cost(&self, index: usize, line: &PromptLine) -> usize {
