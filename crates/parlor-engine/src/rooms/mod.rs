@@ -12,6 +12,7 @@ mod interruption;
 mod lapses;
 mod narration;
 mod owed;
+mod questions;
 mod seating;
 mod stake;
 
@@ -27,7 +28,7 @@ use crate::mechanics::gossip::Gossip;
 use crate::mood::bond_after;
 use crate::settings::{self, rooms::Rooms};
 use crate::treatment::Treatment;
-use addressing::{Addressing, is_question};
+use addressing::Addressing;
 use answers::turn_id;
 use chrono::{DateTime, TimeDelta, Utc};
 use owed::attends;
@@ -101,7 +102,7 @@ impl RoomRules {
                 "" if !said.text.is_empty() => Addressing::to_everyone(),
                 own_words => Addressing::of(room, own_words, said.seat),
             };
-            addressing.of_person(room, said.seat)
+            addressing.of_person(room, said.seat, self.waiting_for(room, said.seat))
         } else {
             said.to
         };
@@ -125,6 +126,7 @@ impl RoomRules {
         };
 
         record_line(room, &line);
+        questions::note_reply(room, &line);
         let is_painful = self.note_pain(room, &line);
 
         // Characters stop talking when a person speaks, unless it is a whisper that they don't hear.
@@ -267,7 +269,9 @@ impl RoomRules {
             if turn.kind == RoomTurnKind::Answer {
                 room.state.partners.insert(turn.asker, turn.speaker);
             }
-            self.plan_going_on(room, &line, &turn);
+            if !questions::note_question(room, &line) {
+                self.plan_going_on(room, &line, &turn);
+            }
         }
         Some(line)
     }
@@ -321,12 +325,10 @@ impl RoomRules {
         }
         let listeners = self.listeners(room, line);
         let called = Addressing::of(room, &line.text, line.seat).called;
-        let is_person = |seat: &SeatNumber| room.member(*seat).is_some_and(RoomMember::is_person);
         let listens = |seat: &&SeatNumber| listeners.iter().any(|(other, _)| other == *seat);
         let dice = self.dice(room, line);
         let speaker = match called.iter().find(listens) {
             Some(called) => Some(*called),
-            None if is_question(&line.text) && called.iter().chain(&line.to).any(is_person) => None,
             None => stake::keenest(room, line, &listeners, stake::TO_GO_ON, dice),
         };
         if let Some(speaker) = speaker {

@@ -194,6 +194,57 @@ fn an_addressed_character_answers_whatever_script_its_name_is_in() {
 }
 
 #[test]
+fn among_several_names_the_one_that_is_addressed_answers() {
+    let mut table = Table::new(&json!({}), &["Ann"], 7);
+    for text in [
+        "*I turn away from Oak and ask Ross for more bread*",
+        "*I turn to Ross.* What did Oak take?",
+        "*nods at Oak* Ross, sit down.",
+        "I don't trust Oak. Can you keep an eye on him Ross?",
+        "Oak is lying. What does Ross think?",
+        "Don't answer, Oak. Ross, you go.",
+        "Ross, you go. Not you, Oak.",
+        "Ross, not Oak.",
+        "Thanks, Oak. Ross, tell me more.",
+        "You are wrong, Oak. Ross, what do you think?",
+        "Oak is asleep, so Ross what now?",
+        "Oak lügt. Was meint Ross dazu?",
+    ] {
+        assert_eq!(table.answering(text), "Ross", "{text}");
+    }
+    for text in [
+        "Ross, who won? Oak, who lost?",
+        "@ross go first. @oak go next.",
+    ] {
+        assert_eq!(table.answering(text), "Ross + Professor Oak", "{text}");
+    }
+}
+
+#[test]
+fn the_character_who_has_asked_a_person_something_gets_the_reply() {
+    for (asker, question) in [
+        ("Ann", "I found a comet. Would you like to see it?"),
+        (
+            "Ann",
+            "\"Would you like to see it?\" *He holds the door open.*",
+        ),
+        ("Bob", "Ann, you are quiet. Would you like to see it?"),
+    ] {
+        for (reply, expected) in [
+            ("Yes please!", "Professor Oak"),
+            ("Only if it has dinosaurs.", "Professor Oak"),
+            ("Yes, Ross has told me about it.", "Professor Oak"),
+            ("Ross, shall we?", "Ross"),
+        ] {
+            let mut table = Table::new(&json!({}), &["Ann", "Bob"], 7);
+            table.say(asker, "Oak, good evening.", &[]);
+            assert_eq!(table.play(question).len(), 1, "the others wait");
+            assert_eq!(table.answering(reply), expected, "{question} {reply}");
+        }
+    }
+}
+
+#[test]
 fn an_ordinary_word_does_not_address_a_character_with_the_same_name() {
     let cast = [
         "Will Turner",

@@ -3,6 +3,7 @@
 use super::local::LocalRoom;
 use super::{RoomHost, rules};
 use crate::talk::quota::BRANCH_BYTES_MAX;
+use parlor_engine::rooms::RoomRules;
 use parlor_model::LineChanges;
 use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState, SeatNumber};
@@ -136,6 +137,7 @@ impl RoomHost {
             }
         }
 
+        RoomRules::resume_after(&mut room, last);
         if last.seat == seat {
             let runtime = self.runtime(&source.world)?;
             rules(&runtime)?.answer_again(&mut room, last, self.id);

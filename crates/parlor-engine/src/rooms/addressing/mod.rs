@@ -1,18 +1,22 @@
 //! Detects whom a line addresses from its words alone, in any language that sets names off by punctuation.
 
 mod everyone;
+mod name_use;
 mod plain_words;
 
 use everyone::ToEveryone;
+use name_use::{NameUse, dismisses};
 use parlor_model::room::{Room, RoomMember, SeatNumber};
 use parlor_model::words::{self, Word, is_filler};
-use plain_words::Namesake;
+use plain_words::{Namesake, only_greets};
 
 /// Characters that end a clause.
 const PUNCTUATION: [char; 21] = [
     ',', '.', '!', '?', ':', ';', '\n', '—', '…', '¿', '¡', '，', '。', '！', '？', '、', '：',
     '،', '؟', '।', '；',
 ];
+const SENTENCE_ENDS: [char; 10] = ['.', '!', '?', '\n', '…', '。', '！', '？', '؟', '।'];
+const QUESTION_MARKS: [char; 3] = ['?', '？', '؟'];
 /// Maximum letters next to each name in a clause that only calls someone: "hey", "and", "thanks", "さん".
 const BESIDE_CHARS_MAX: usize = 7;
 
@@ -24,6 +28,31 @@ pub(super) struct Addressing {
     /// Named in any way.
     pub(super) named: Vec<SeatNumber>,
     everyone: Option<ToEveryone>,
+    sentences: Vec<AddressedSentence>,
+}
+
+/// What one sentence of a line shows about whom it addresses.
+#[derive(Debug, Default, PartialEq, Eq)]
+struct AddressedSentence {
+    names: Vec<(SeatNumber, NameUse)>,
+    is_question: bool,
+    /// False if it only greets, thanks or calls somebody.
+    has_content: bool,
+    /// False if it consists of names.
+    has_other_words: bool,
+    says_you: bool,
+    /// Those whom it tells not to answer.
+    dismissed: Vec<SeatNumber>,
+}
+
+impl AddressedSentence {
+    /// The members whose names have this use or a stronger one.
+    fn seats(&self, least: NameUse) -> impl DoubleEndedIterator<Item = SeatNumber> {
+        self.names
+            .iter()
+            .filter(move |(seat, used)| *used >= least && !self.dismissed.contains(seat))
+            .map(|(seat, _)| *seat)
+    }
 }
 
 /// A name in a clause: the member's seat, and the start and end byte offsets.
@@ -55,24 +84,107 @@ impl Addressing {
         let names: Vec<_> = room.seated().map(SeatName::of).collect();
         let has_capitals = text.contains(char::is_uppercase);
         let mut found = Self::default();
-        for punctuated in text.split_inclusive(PUNCTUATION) {
-            let clause = punctuated.trim_end_matches(PUNCTUATION);
-            let said = words::words(clause);
-            let is_name = |word: &str| names.iter().any(|name| name.has(word));
-            let everyone = ToEveryone::of(clause, &said, is_question(punctuated), is_name);
-            found.everyone = found.everyone.max(everyone);
-            let mentions = mentions(&names, &name_words(&names, clause, &said, has_capitals));
-            let only_calls = only_calls(clause, &mentions);
-            for (seat, start, _) in mentions.into_iter().filter(|(seat, ..)| *seat != speaker) {
-                if (only_calls || clause[..start].ends_with('@')) && !found.called.contains(&seat) {
-                    found.called.push(seat);
-                }
-                if !found.named.contains(&seat) {
-                    found.named.push(seat);
+        let sentences = text.split_inclusive(SENTENCE_ENDS);
+        for sentence in sentences.filter(|text| text.contains(char::is_alphanumeric)) {
+            let mut sentence = found.read_sentence(&names, sentence, has_capitals);
+            sentence.names.retain(|(seat, _)| *seat != speaker);
+            for (seat, used) in &sentence.names {
+                add_once(&mut found.named, *seat);
+                if *used >= NameUse::Called {
+                    add_once(&mut found.called, *seat);
                 }
             }
+            found.sentences.push(sentence);
         }
         found
+    }
+
+    fn read_sentence(
+        &mut self,
+        names: &[SeatName],
+        text: &str,
+        has_capitals: bool,
+    ) -> AddressedSentence {
+        let is_name = |word: &str| names.iter().any(|name| name.has(word));
+        let mut sentence = AddressedSentence {
+            is_question: is_question(text),
+            ..AddressedSentence::default()
+        };
+
+        let mut dismisses_next = false;
+        for punctuated in clauses(text) {
+            let clause = punctuated.trim_end_matches(PUNCTUATION);
+            let said = words::words(clause);
+            let everyone = ToEveryone::of(clause, &said, is_question(punctuated), is_name);
+            self.everyone = self.everyone.max(everyone);
+            sentence.has_content |= !only_greets(&said, is_name);
+            sentence.has_other_words |= said.iter().any(|word| !is_name(&word.text));
+            sentence.says_you |= said.iter().any(|word| word.text == "you");
+
+            let mentions = mentions(names, &name_words(names, clause, &said, has_capitals));
+            sentence.names.extend(name_uses(clause, &said, &mentions));
+
+            dismisses_next |= dismisses(&said, is_name);
+            if let Some((seat, _)) = sentence.names.last().filter(|_| dismisses_next) {
+                sentence.dismissed.push(*seat);
+                dismisses_next = false;
+            }
+        }
+        sentence
+    }
+
+    /// The members who are called in order to answer. Among several sentences with a call, these are the last and the
+    /// questions: "Thanks, Tony. Ines, you go."
+    fn called_to_answer(&self) -> Vec<SeatNumber> {
+        let has_call = |one: &AddressedSentence| one.seats(NameUse::Called).next().is_some();
+        let closing = self
+            .sentences
+            .iter()
+            .rposition(|one| has_call(one) && one.has_content);
+
+        let mut seats = Vec::new();
+        for (place, one) in self.sentences.iter().enumerate() {
+            let counts = one.is_question
+                || !one.has_other_words
+                || closing.is_none_or(|closing| closing == place);
+            let least = if counts {
+                NameUse::Called
+            } else {
+                NameUse::Tagged
+            };
+            one.seats(least).for_each(|seat| add_once(&mut seats, seat));
+        }
+        seats
+    }
+
+    /// The character whom a line is meant for, if it calls nobody. `waiting` has asked the speaker something.
+    fn implied(&self, room: &Room, waiting: Option<SeatNumber>) -> Option<SeatNumber> {
+        let can_answer = |seat: &SeatNumber| {
+            room.member(*seat)
+                .is_some_and(|one| one.is_present() && !one.is_person())
+        };
+        let latest_first = || self.sentences.iter().rev();
+
+        // "What does Bruno think?" passes the word to him, but "Do you trust Bruno?" is put to somebody else.
+        let questions =
+            latest_first().filter(|one| one.is_question && (!one.says_you || self.named.len() > 1));
+        latest_first()
+            .flat_map(|one| one.seats(NameUse::TurnedTo).rev())
+            .chain(questions.flat_map(|one| one.seats(NameUse::Mentioned)))
+            .chain(waiting)
+            .chain(latest_first().flat_map(|one| one.seats(NameUse::Mentioned)))
+            .chain(self.named.iter().copied())
+            .find(can_answer)
+    }
+
+    /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
+    /// list is empty if that is nobody. `None` if the line asks nothing.
+    pub(super) fn asked(&self) -> Option<Vec<SeatNumber>> {
+        let question = self.sentences.iter().rposition(|one| one.is_question)?;
+        let mut calls = self.sentences[..=question]
+            .iter()
+            .map(|one| Vec::from_iter(one.seats(NameUse::Called)));
+        Some(calls.rfind(|seats| !seats.is_empty()).unwrap_or_default())
     }
 
     pub(super) fn to_everyone() -> Self {
@@ -82,15 +194,23 @@ impl Addressing {
         }
     }
 
-    /// A person's addressees: those called directly, or else the first named character who is at the table, or else
-    /// everyone, if they are asked.
-    pub(super) fn of_person(self, room: &Room, person: SeatNumber) -> Vec<SeatNumber> {
-        let mut addressed = self.called;
+    /// A person's addressees: those called directly, or else the character who is implied, or else everyone, if they
+    /// are asked. `waiting` is the character who has just asked the person something.
+    pub(super) fn of_person(
+        self,
+        room: &Room,
+        person: SeatNumber,
+        waiting: Option<SeatNumber>,
+    ) -> Vec<SeatNumber> {
+        let mut addressed = self.called_to_answer();
         if addressed.is_empty() && self.everyone != Some(ToEveryone::Called) {
-            let can_answer = |member: &RoomMember| member.is_present() && !member.is_person();
-            let mut named = self.named.into_iter();
-            addressed.extend(named.find(|seat| room.member(*seat).is_some_and(can_answer)));
+            addressed.extend(self.implied(room, waiting.filter(|_| self.everyone.is_none())));
         }
+        if addressed.is_empty() && self.everyone.is_none() {
+            // "Hush, Bob" is still said to Bob.
+            addressed = self.called;
+        }
+
         let is_for_all = match self.everyone {
             Some(ToEveryone::Called) => true,
             Some(ToEveryone::Asked) => addressed.is_empty(),
@@ -109,7 +229,36 @@ impl Addressing {
 
 pub(super) fn is_question(text: &str) -> bool {
     text.trim_end_matches(|c: char| c.is_whitespace() || "\"”»*)!".contains(c))
-        .ends_with(['?', '？', '؟'])
+        .ends_with(QUESTION_MARKS)
+}
+
+/// Splits a sentence at its punctuation, and where speech follows an action: "*nods* Ines, come here."
+fn clauses(sentence: &str) -> impl Iterator<Item = &str> {
+    sentence
+        .split_inclusive(PUNCTUATION)
+        .flat_map(|clause| clause.split("* "))
+}
+
+fn add_once(seats: &mut Vec<SeatNumber>, seat: SeatNumber) {
+    if !seats.contains(&seat) {
+        seats.push(seat);
+    }
+}
+
+fn name_uses(clause: &str, said: &[Word], mentions: &[Mention]) -> Vec<(SeatNumber, NameUse)> {
+    let only_calls = only_calls(clause, mentions);
+    let uses = mentions.iter().map(|&(seat, start, end)| {
+        if clause[..start].ends_with('@') {
+            return (seat, NameUse::Tagged);
+        }
+        if only_calls {
+            return (seat, NameUse::Called);
+        }
+        let before = &said[..said.partition_point(|word| word.start < start)];
+        let after = &said[said.partition_point(|word| word.start < end)..];
+        (seat, NameUse::between(before, after))
+    });
+    uses.collect()
 }
 
 /// The words of a clause that are parts of names, and meant as such.
