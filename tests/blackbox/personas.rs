@@ -1,4 +1,4 @@
-//! A persona is known only in the talks for which it is chosen.
+//! A persona is described only in the talks for which it is chosen.
 
 use crate::options::{KINDS, OwnTalk, start};
 use crate::rooms::{Guest, ask};
@@ -47,7 +47,7 @@ async fn a_talk_uses_its_persona(setting: Setting) {
         }
         let prompt = prompt_in(&chat, &other).await;
         assert!(
-            !prompt.contains("Vex") && !prompt.contains("smuggles"),
+            prompt.contains("You talk to Ann.") && !prompt.contains("smuggles"),
             "{kind}: {prompt}"
         );
 

@@ -22,6 +22,7 @@ use crate::chat_task::ChatTask;
 use crate::conversation::SpeakerRole;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
+use crate::persona::EarlierPersonas;
 use crate::session::{LineChanges, LineEdit};
 use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
@@ -171,6 +172,8 @@ pub struct RoomMember {
     /// For each person who has left, the name that this member had at that time, if it has changed since.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub known_as: BTreeMap<SeatNumber, Name>,
+    #[serde(default, skip_serializing_if = "EarlierPersonas::is_empty")]
+    pub earlier_personas: EarlierPersonas,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -417,8 +420,13 @@ impl Room {
     /// Resolves a line's seats to names.
     pub fn named(&self, line: RoomLine) -> NamedRoomLine {
         NamedRoomLine {
-            from: self.name_of(line.seat),
-            to: self.names_of(&line.to),
+            from: self.name_at(line.seat, line.at),
+            to: line
+                .to
+                .iter()
+                .filter(|seat| self.member(**seat).is_some())
+                .map(|seat| self.name_at(*seat, line.at))
+                .collect(),
             audience: self.names_of(&line.audience),
             line,
         }

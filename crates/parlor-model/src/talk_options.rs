@@ -1,5 +1,6 @@
 //! What the owner of a talk may choose for it, and the rules for those choices.
 
+use crate::persona::EarlierPersonas;
 use crate::text::without_invisible;
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -32,6 +33,9 @@ pub struct TalkOptions {
     /// Who the owner is in a chat. A room has one for each person ([`crate::room::RoomState::personas`]).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<ChosenPersona>,
+    /// Who the owner of a chat was before. A room keeps this with each member.
+    #[serde(skip_serializing_if = "EarlierPersonas::is_empty")]
+    pub earlier_personas: EarlierPersonas,
 }
 
 /// A greeting's text with its macros, as it was when it was chosen, so that editing the card doesn't change the talk.
@@ -104,6 +108,9 @@ impl TalkOptions {
         if let Some(choice) = &change.persona {
             self.persona = choice.persona().cloned();
         }
+        if let Some(earlier) = &change.earlier_personas {
+            self.earlier_personas.clone_from(earlier);
+        }
     }
 }
 
@@ -132,6 +139,9 @@ pub struct TalkChange {
     /// In a room, every person may change this for themselves.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<PersonaChoice>,
+    /// Set along with `persona` in a chat that has lines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_personas: Option<EarlierPersonas>,
 }
 
 /// The character whose greeting opens a talk.

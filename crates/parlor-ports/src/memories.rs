@@ -4,7 +4,7 @@ use crate::error::PortResult;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
-use parlor_model::room::{Room, RoomCharacter, RoomLine, SeatNumber};
+use parlor_model::room::{Room, RoomCharacter, RoomLine, SeatNumber, TalkOptions};
 use parlor_model::{ConversationId, Session, Slug};
 use uuid::Uuid;
 
@@ -139,6 +139,13 @@ pub trait Memories: Send + Sync {
         of: &Acquaintance,
         limit: u32,
     ) -> PortResult<Vec<(ConversationId, u32)>>;
+
+    /// The options, without the greeting's text, of the person's chats with the character in which they have or had a
+    /// persona. In any order.
+    async fn chats_with_personas(
+        &self,
+        of: &Acquaintance,
+    ) -> PortResult<Vec<(ConversationId, TalkOptions)>>;
 
     /// The name of a person's time zone: the one that they set, or else that of one of their check-ins.
     async fn zone(&self, person: Uuid) -> PortResult<Option<String>>;

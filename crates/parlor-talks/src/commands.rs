@@ -51,11 +51,14 @@ impl Talks {
     ) -> TalkResult<StoredTalk> {
         let found = self.find(account, talk).await?;
         let world = self.worlds.get(&found.room.world);
-        let change = change.checked(world.as_ref().and_then(|world| found.greeter(world)))?;
+        let mut change = change.checked(world.as_ref().and_then(|world| found.greeter(world)))?;
 
         if found.form() == TalkForm::Room {
             let room = self.change_room(account, talk.id, change).await?;
             return Ok(Arc::unwrap_or_clone(room).into());
+        }
+        if let Some((chat, choice)) = found.chat.as_ref().zip(change.persona.as_ref()) {
+            change.earlier_personas = Some(self.personas_before(chat, choice).await?);
         }
         if !self.store.change_session(talk.id, account, &change).await? {
             return Err(talk.unknown());

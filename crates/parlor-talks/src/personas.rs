@@ -1,10 +1,17 @@
 //! Makes, changes and deletes a person's personas, and finds the one that they choose for a talk.
 
-use crate::{TalkError, TalkResult, Talks};
-use parlor_model::persona::Persona;
+use crate::{StoredTalk, TalkError, TalkResult, Talks};
+use parlor_model::Session;
+use parlor_model::nameless::NAMELESS;
+use parlor_model::persona::{EarlierPersonas, Persona};
+use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
 use parlor_model::talk_options::PersonaChoice;
 use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::sessions::SessionFilter;
 use uuid::Uuid;
+
+/// How many of a person's chats are read at a time.
+const CHATS_READ_AT_ONCE: u32 = 200;
 
 /// A persona's name and description. In a change, `None` leaves a value as it is.
 #[derive(Debug, Clone, Default)]
@@ -61,10 +68,66 @@ impl Talks {
             .ok_or(TalkError::UnknownPersona)
     }
 
-    /// In the talks that had the persona, the person is themselves again.
+    /// In the talks that had the persona, the person is themselves again. Their earlier lines keep its name.
     pub async fn delete_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<()> {
+        let talks = self.talks_with_persona(owner, id).await?;
+        let current = talks
+            .iter()
+            .filter(|talk| talk.room.persona_of(owner) == Some(id));
+        for chat in current.filter_map(|talk| talk.chat.as_ref()) {
+            let change = TalkChange {
+                earlier_personas: Some(
+                    self.personas_before(chat, &PersonaChoice::Themselves)
+                        .await?,
+                ),
+                ..TalkChange::default()
+            };
+            self.store.change_session(chat.id, owner, &change).await?;
+        }
+
         let is_deleted = self.store.delete_persona(owner, id).await?;
         is_deleted.then_some(()).ok_or(TalkError::UnknownPersona)
+    }
+
+    /// The earlier personas that a chat has once its owner has made this choice.
+    pub(crate) async fn personas_before(
+        &self,
+        chat: &Session,
+        choice: &PersonaChoice,
+    ) -> TalkResult<EarlierPersonas> {
+        let own_name = self.visitor(chat.owner).await?.name;
+        let name = chat.person_name(own_name.as_deref()).unwrap_or(NAMELESS);
+
+        let mut talk = Room::of_chat(chat, chat.address.as_str().into(), name.into());
+        talk.choose_persona(PERSON_SEAT, choice.persona().map(|persona| persona.id));
+        let person = talk.member(PERSON_SEAT);
+        Ok(person
+            .map(|person| person.earlier_personas.clone())
+            .unwrap_or_default())
+    }
+
+    /// The talks in which a person plays this persona, or has played it.
+    async fn talks_with_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Vec<StoredTalk>> {
+        let rooms = self.rooms_ever_joined(owner).await?.into_iter();
+        let mut talks: Vec<_> = rooms
+            .filter(|room| room.has_played(owner, id))
+            .map(StoredTalk::from)
+            .collect();
+
+        let filter = SessionFilter { owner, with: None };
+        let mut after = None;
+        loop {
+            let page = self
+                .store
+                .sessions(&filter, after, CHATS_READ_AT_ONCE)
+                .await?;
+            let chats = page.items.into_iter().map(|chat| self.of_chat(chat));
+            talks.extend(chats.filter(|chat| chat.room.has_played(owner, id)));
+            after = page.next;
+            if after.is_none() {
+                return Ok(talks);
+            }
+        }
     }
 
     /// The choice of one of this person's personas for a talk, or of none.

@@ -139,6 +139,15 @@ impl Talks {
         Ok(found)
     }
 
+    /// The rooms of which a person is a member, whether or not they still have a seat.
+    pub(crate) async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Room>> {
+        let mut rooms = self.store.rooms_of(account, u32::MAX).await?;
+        for id in self.store.rooms_without_seat(account).await? {
+            rooms.extend(self.store.room(id).await?);
+        }
+        Ok(rooms)
+    }
+
     /// The form of a talk. It is looked up only if the caller hasn't named it.
     pub(crate) async fn form_of(&self, talk: TalkRef) -> TalkResult<TalkForm> {
         match talk.form {

@@ -3,6 +3,7 @@
 use super::RoomRules;
 use parlor_model::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::nameless::NAMELESS;
+use parlor_model::persona::EarlierPersonas;
 use parlor_model::room::{
     MemberStanding, PERSON_SEAT, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };
@@ -99,6 +100,7 @@ impl RoomRules {
             .into_iter()
             .chain(cast)
             .chain(first_names(room))
+            .chain(earlier_names(room, seat))
             .collect();
         let name = free_name(room, seat, name.unwrap_or(&guest), reserved);
         room.rename(seat, name);
@@ -219,6 +221,7 @@ fn add(
         hosts: Vec::new(),
         had_seat: false,
         known_as: BTreeMap::new(),
+        earlier_personas: EarlierPersonas::default(),
     });
     room.state.seats
 }
@@ -228,6 +231,15 @@ fn free_name(room: &Room, seat: SeatNumber, wanted: &str, reserved: Vec<&str>) -
     let others = room.members.iter().filter(|member| member.seat != seat);
     let others = others.map(|member| member.name.as_str());
     NamesInTalk::of(others.chain(reserved)).take(wanted)
+}
+
+/// The names under which others than the member in `seat` have spoken before.
+fn earlier_names(room: &Room, seat: SeatNumber) -> impl Iterator<Item = &str> {
+    room.members
+        .iter()
+        .filter(move |member| member.seat != seat)
+        .flat_map(|member| &member.earlier_personas.0)
+        .map(|earlier| earlier.name.as_str())
 }
 
 /// The first names of those characters in the room whose names have several words.

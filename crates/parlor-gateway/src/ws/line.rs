@@ -97,6 +97,9 @@ line_shape! {
         /// Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one.
         #[serde(skip_serializing_if = "Option::is_none")]
         help: [Option<String>],
+        /// The name that you had when you said it, if you have changed your persona since.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        from: [Option<String>],
     }
 }
 
@@ -164,40 +167,54 @@ line_shape! {
 pub(crate) struct ShownLine {
     pub(crate) named: NamedRoomLine,
     pub(crate) help: Option<String>,
+    /// True if its speaker has changed their persona since.
+    pub(crate) has_earlier_name: bool,
 }
 
 impl From<NamedRoomLine> for ShownLine {
     fn from(named: NamedRoomLine) -> Self {
-        Self { named, help: None }
+        Self {
+            named,
+            help: None,
+            has_earlier_name: false,
+        }
     }
 }
 
 /// Attaches to each line the crisis help that this account was shown with it.
-pub(crate) fn with_help<Lines: IntoIterator<Item = NamedRoomLine>>(
+pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedRoomLine>>(
     worlds: &Worlds,
-    talk: &Room,
+    talk: &'a Room,
     reader: Uuid,
     lines: Lines,
-) -> impl Iterator<Item = ShownLine> + use<Lines> {
+) -> impl Iterator<Item = ShownLine> + use<'a, Lines> {
     let world = worlds.get(&talk.world);
     let crisis = world.and_then(|world| world.crisis.clone());
     let seat = talk.seat_of(reader);
     lines.into_iter().map(move |named| {
         let help = seat.and_then(|seat| ShownHelp::with_line(crisis.as_deref(), seat, &named.line));
         let help = help.map(|help| help.text);
-        ShownLine { named, help }
+        let has_earlier_name = talk
+            .earlier_persona(named.line.seat, named.line.at)
+            .is_some();
+        ShownLine {
+            named,
+            help,
+            has_earlier_name,
+        }
     })
 }
 
 impl From<ShownLine> for LineShape {
-    fn from(ShownLine { named, help }: ShownLine) -> Self {
-        let line = &named.line;
-        Self::new(line, (line.fallback, line.said_at(), help))
+    fn from(shown: ShownLine) -> Self {
+        let line = &shown.named.line;
+        let from = shown.has_earlier_name.then(|| shown.named.from.to_string());
+        Self::new(line, (line.fallback, line.said_at(), shown.help, from))
     }
 }
 
 impl From<ShownLine> for RoomLineShape {
-    fn from(ShownLine { named, help }: ShownLine) -> Self {
+    fn from(ShownLine { named, help, .. }: ShownLine) -> Self {
         let NamedRoomLine {
             line,
             from,

@@ -22,6 +22,8 @@ pub enum MemorySource {
 pub struct RecalledLine {
     pub key: LineKey,
     pub source: MemorySource,
+    /// The name that the person who said it, or to whom it was said, had then, if they play somebody else now.
+    pub other_persona: Option<Name>,
     pub at: DateTime<Utc>,
     /// The line's text, or an excerpt if the line is long.
     pub text: String,
@@ -38,6 +40,8 @@ pub struct PromptMemories {
     pub zone: Option<Tz>,
     /// A model's summary of the person.
     pub summary: String,
+    /// True if the person has played personas, so that the summary and the notebook may be about several people.
+    pub has_personas: bool,
     /// Everything that may be recalled, the latest first; empty if that is far too much.
     pub whole: Vec<RecalledLine>,
     /// The lines that are recalled regardless of what is being said, most important first. They stay the same from line

@@ -6,6 +6,7 @@ use super::{
 };
 use crate::conversation::SpeakerRole;
 use crate::name::Name;
+use crate::persona::EarlierPersonas;
 use crate::session::{Session, SessionLine};
 use std::collections::BTreeMap;
 use uuid::Uuid;
@@ -36,6 +37,7 @@ impl Room {
             hosts: Vec::new(),
             had_seat: false,
             known_as: BTreeMap::new(),
+            earlier_personas: EarlierPersonas::default(),
         };
 
         let character = RoomMember {
@@ -47,6 +49,7 @@ impl Room {
         };
         let person = RoomMember {
             account: Some(session.owner),
+            earlier_personas: session.options.earlier_personas.clone(),
             ..member(PERSON_SEAT, person)
         };
         let persona = session.options.persona.iter().map(|persona| SeatPersona {
@@ -66,6 +69,7 @@ impl Room {
                 branched_from: session.branched_from.clone(),
                 options: TalkOptions {
                     persona: None,
+                    earlier_personas: EarlierPersonas::default(),
                     ..session.options.clone()
                 },
                 personas: persona.map(|persona| (PERSON_SEAT, persona)).collect(),

@@ -68,6 +68,9 @@ impl Room {
         members.retain(|member| reader.had_seat || !member.is_person() || member == reader);
         for member in members {
             if let Some(name) = member.known_as.remove(&reader.seat) {
+                // The personas after the one that they knew last may have names that they never learned.
+                let earlier = &mut member.earlier_personas.0;
+                earlier.truncate(earlier.iter().position(|one| one.name == name).unwrap_or(0));
                 member.name = name;
             }
         }

@@ -2,17 +2,62 @@
 //! aloud before each answer that they hear.
 
 use super::{CHARACTER_SEAT, Privacy, Room, SeatNumber, SeatPersona};
+use crate::likeness::look_alike;
+use crate::name::Name;
+use crate::persona::EarlierPersona;
+use chrono::{DateTime, Utc};
 use uuid::Uuid;
 
 impl Room {
     /// The id of the persona that this person has chosen here.
     pub fn persona_of(&self, account: Uuid) -> Option<Uuid> {
-        let seat = self.person(account)?.seat;
+        self.persona_in(self.person(account)?.seat)
+    }
+
+    /// The id of the persona that the person in this seat has chosen.
+    pub fn persona_in(&self, seat: SeatNumber) -> Option<Uuid> {
         self.state.personas.get(&seat).map(|persona| persona.id)
     }
 
-    /// Records that a person chooses a persona at this table, or none.
+    /// True if this person has the persona here, or had it while something was said.
+    pub fn has_played(&self, account: Uuid, persona: Uuid) -> bool {
+        let mut earlier = self
+            .person(account)
+            .into_iter()
+            .flat_map(|member| &member.earlier_personas.0);
+        self.persona_of(account) == Some(persona)
+            || earlier.any(|earlier| earlier.id == Some(persona))
+    }
+
+    /// Who the person in this seat was at that time, if they are somebody else now.
+    pub fn earlier_persona(&self, seat: SeatNumber, at: DateTime<Utc>) -> Option<&EarlierPersona> {
+        let earlier = self.member(seat)?.earlier_personas.at(at)?;
+        (earlier.id != self.persona_in(seat)).then_some(earlier)
+    }
+
+    /// The name that a member had at that time, unless it could now pass for another member's.
+    pub fn name_at(&self, seat: SeatNumber, at: DateTime<Utc>) -> Name {
+        let mut others = self.members.iter().filter(|member| member.seat != seat);
+        self.earlier_persona(seat, at)
+            .filter(|earlier| !others.any(|other| look_alike(&other.name, &earlier.name)))
+            .map_or_else(|| self.name_of(seat), |earlier| earlier.name.clone())
+    }
+
+    /// Records that a person chooses a persona at this table, or none. Call it before they get their new name, because
+    /// their lines so far keep the one that they have.
     pub fn choose_persona(&mut self, seat: SeatNumber, persona: Option<Uuid>) {
+        let ended = EarlierPersona {
+            until: self.updated_at,
+            id: self.persona_in(seat),
+            name: self.name_of(seat),
+        };
+        if self.state.lines > 0
+            && ended.id != persona
+            && let Some(member) = self.member_mut(seat)
+        {
+            member.earlier_personas.push(ended);
+        }
+
         let is_from_chat = false;
         match persona {
             Some(id) => self

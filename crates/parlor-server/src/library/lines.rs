@@ -1,5 +1,6 @@
 //! A talk's lines, as the library shows them.
 
+use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{CHARACTER_SEAT, NamedRoomLine, Room, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{CrisisHelp, Name};
@@ -79,7 +80,7 @@ impl SeatView {
         let own_name = self
             .name_in_chat
             .as_ref()
-            .filter(|_| line.seat == self.seat);
+            .filter(|_| line.seat == self.seat && named.from == NAMELESS);
         let help = ShownHelp::with_line(self.crisis.as_deref(), self.seat, line);
 
         let all = line.changes.plot.actions();

@@ -8,7 +8,7 @@ use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
 use chrono::{DateTime, Utc};
-use parlor_model::room::{RoomCharacter, RoomLine};
+use parlor_model::room::{RoomCharacter, RoomLine, TalkOptions};
 use parlor_model::{ConversationId, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, HeardLineFilter, Memories, PersonMemory};
@@ -39,6 +39,9 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET zone = $2";
     CLEAR_ZONE = "DELETE FROM person_zones WHERE account = $1";
 
+    CHATS_WITH_PERSONAS = "SELECT id, {options - 'kept_greeting'|json_remove(options, '$.kept_greeting')} FROM sessions
+        WHERE owner = $1 AND world = $2 AND character = $3
+            AND coalesce(options ->> 'persona', options ->> 'earlier_personas') IS NOT NULL";
     SHARED_ROOMS = "SELECT r.id, r.revision FROM rooms r WHERE", ROOMS_WITH_SEAT, "AND r.world = $2
         AND EXISTS (SELECT 1 FROM room_members WHERE {room_id = r.id|room = r.seq} AND member -> 'character' ->> 'slug' = $3)
         ORDER BY r.updated_at DESC, {r.id|r.seq DESC} LIMIT $4";
@@ -108,6 +111,15 @@ impl Memories for dyn Database {
     ) -> PortResult<Vec<(Uuid, DateTime<Utc>)>> {
         let list = query!(SINCE, each(people), world, character);
         self.rows("read what a character has forgotten", list).await
+    }
+
+    async fn chats_with_personas(
+        &self,
+        of: &Acquaintance,
+    ) -> PortResult<Vec<(ConversationId, TalkOptions)>> {
+        let list = query!(CHATS_WITH_PERSONAS, of.owner, of.world, of.character);
+        self.rows("read the personas of somebody's chats", list)
+            .await
     }
 
     async fn zone(&self, person: Uuid) -> PortResult<Option<String>> {

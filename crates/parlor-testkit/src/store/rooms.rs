@@ -4,6 +4,7 @@ use super::accounts::made;
 use super::fixture::slug;
 use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
+use parlor_model::persona::EarlierPersonas;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
 use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
@@ -29,6 +30,7 @@ pub(super) async fn room_of_both(store: &Arc<dyn Store>) -> Room {
         hosts: Vec::new(),
         had_seat: false,
         known_as: [].into(),
+        earlier_personas: EarlierPersonas::default(),
     };
     let room = Room {
         id: id(1),

@@ -111,7 +111,10 @@ impl MemoryChoice<'_> {
         let person = self.reach.reading.search.addressed_person();
         let is_theirs = |found: &FoundLine<'_>| {
             let line = &found.indexed.line;
-            line.account == person && line.passes_on.is_none() && !line.is_narration()
+            line.account == person
+                && line.passes_on.is_none()
+                && !line.is_narration()
+                && self.reach.other_persona(*found).is_none()
         };
 
         let latest = past.latest().filter(is_theirs).take(SCRIPT_LINES_MAX);
@@ -172,7 +175,7 @@ impl MemoryChoice<'_> {
             .filter_map(|one| past.find_at(one.key, one.line.at))
             .collect();
 
-        let latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
+        let mut latest: Vec<_> = past.latest().take(LATEST_LINES).collect();
         let is_hearsay = |found: &&FoundLine<'_>| {
             found.indexed.line.passes_on.is_some()
                 && self.reach.source_of(**found) != MemorySource::Own
@@ -184,6 +187,7 @@ impl MemoryChoice<'_> {
         };
         lines.extend(latest.iter().filter(is_deed).take(DEEDS_MAX));
         if let Some(person) = self.reach.reading.search.addressed_person() {
+            latest.retain(|found| self.reach.other_persona(*found).is_none());
             lines.extend(past.with_later_lines(Past::disclosures(latest, person, DISCLOSURES_MAX)));
         }
         lines
@@ -217,6 +221,7 @@ impl MemoryChoice<'_> {
         RecalledLine {
             key: found.indexed.key,
             source: self.reach.source_of(found),
+            other_persona: self.reach.other_persona(found),
             at: found.indexed.line.said_at(),
             text,
             is_narration: found.indexed.line.is_narration(),

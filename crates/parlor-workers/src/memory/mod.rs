@@ -14,6 +14,7 @@ mod choice;
 mod forgetting;
 mod meaning;
 mod notebook;
+mod personas;
 mod reach;
 mod search;
 mod summary;
@@ -147,6 +148,7 @@ impl TalkMemory {
         let choosing = recall.look(meaning, move |choice| {
             let mut memories = choice.choose();
             memories.summary = summary::for_talk(choice.reach).to_owned();
+            memories.has_personas = choice.reach.has_personas();
             if !memories.summary.is_empty() {
                 memories.privacy = Some(Privacy::Confided);
             }

@@ -9,25 +9,31 @@
 
 use super::branches::RelatedTalks;
 use super::forgetting::Forgetting;
+use super::personas::ChatPersonas;
 use super::search::{CurrentTalk, MemorySearch};
 use super::written::written_index;
 use crate::past_cache::{PastSnapshot, PastSource};
+use foldhash::HashMap;
 use parlor_engine::rooms::{Hearers, RoomRules};
+use parlor_model::likeness::NamesInTalk;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::{FoundLine, LineIndex, RecallScope};
 use parlor_model::prompt::{HearingMark, MemorySource};
 use parlor_model::room::{CHARACTER_SEAT, NARRATOR, Privacy, Room, RoomLine, SeatNumber};
+use parlor_model::{Name, SpeakerRole};
 use parlor_ports::PortResult;
 use parlor_ports::memories::PersonMemory;
 use parlor_ports::store::Store;
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::sync::Arc;
+use uuid::Uuid;
 
 /// The data that was loaded for a search.
 pub(super) struct MemoryReading {
     pub(super) search: MemorySearch,
     pub(super) memory: PersonMemory,
     pub(super) forgetting: Forgetting,
+    personas: ChatPersonas,
 }
 
 impl MemoryReading {
@@ -48,9 +54,12 @@ impl MemoryReading {
             .chain(search.person)
             .collect();
 
-        let forgetting =
-            Forgetting::load(store, &search.world.name, &search.character, people).await?;
+        let (forgetting, personas) = tokio::try_join!(
+            Forgetting::load(store, &search.world.name, &search.character, people),
+            ChatPersonas::load(store, &search),
+        )?;
         Ok(Self {
+            personas,
             search,
             memory,
             forgetting,
@@ -91,6 +100,8 @@ pub(super) struct MemoryReach<'a> {
     pub(super) related: RelatedTalks,
     indexes: Vec<Arc<LineIndex>>,
     kinds: Vec<SourceKind>,
+    /// Caches the names that [`Self::other_persona`] gives, by account and by the name in the line's own talk.
+    persona_names: RefCell<HashMap<(Uuid, Name), Name>>,
 }
 
 impl<'a> MemoryReach<'a> {
@@ -124,6 +135,7 @@ impl<'a> MemoryReach<'a> {
             related,
             indexes,
             kinds,
+            persona_names: RefCell::default(),
         }
     }
 
@@ -131,8 +143,75 @@ impl<'a> MemoryReach<'a> {
         self.indexes.iter().map(Arc::as_ref).collect()
     }
 
-    /// Returns who said a line, under their current name.
+    /// True if the person who asks has played a persona in any of the talks that are searched.
+    pub(super) fn has_personas(&self) -> bool {
+        let MemoryReading {
+            search, personas, ..
+        } = self.reading;
+        let others = self.kinds.iter().filter_map(|kind| match kind {
+            SourceKind::Room(other) => Some(&*other.room),
+            _ => None,
+        });
+        let mut rooms = others.chain(search.current_talk.iter().map(|current| &current.room));
+        !personas.is_empty()
+            || rooms.any(|room| {
+                let member = search.person.and_then(|person| room.person(person));
+                member.is_some_and(|one| {
+                    room.persona_in(one.seat).is_some() || !one.earlier_personas.is_empty()
+                })
+            })
+    }
+
+    /// The name that the person who said or caused a line had then, if they are somebody else in the current talk.
+    pub(super) fn other_persona(&self, found: FoundLine<'_>) -> Option<Name> {
+        let line = &found.indexed.line;
+        let account = line.account?;
+        let here = &self.reading.search.current_talk.as_ref()?.room;
+        let in_room = |room: &Room| {
+            let member = room.person(account)?;
+            Some(match room.earlier_persona(member.seat, line.at) {
+                Some(earlier) => (earlier.id, earlier.name.clone()),
+                None => (room.persona_in(member.seat), member.name.clone()),
+            })
+        };
+
+        let (persona, name) = match &self.kinds[found.source] {
+            SourceKind::Written => return None,
+            SourceKind::Chats if found.talk.id != here.id => {
+                self.reading.personas.at(found.talk.id, line.at)
+            }
+            SourceKind::Chats | SourceKind::Here => in_room(here)?,
+            SourceKind::Room(other) => in_room(&other.room)?,
+        };
+        if persona == here.persona_of(account) {
+            return None;
+        }
+
+        // A name from another talk must not pass for that of somebody else who is here.
+        let mut known = self.persona_names.borrow_mut();
+        let name = known
+            .entry((account, name))
+            .or_insert_with_key(|(_, name)| {
+                let others = here
+                    .members
+                    .iter()
+                    .filter(|member| member.account != Some(account));
+                NamesInTalk::of(others.map(|member| member.name.as_str())).take(name)
+            });
+        let is_same = here
+            .person(account)
+            .is_some_and(|member| member.name == *name);
+        (!is_same).then(|| name.clone())
+    }
+
+    /// Returns who said a line. A person has the name of the persona that they played then.
     pub(super) fn source_of(&self, found: FoundLine<'_>) -> MemorySource {
+        if found.indexed.line.role == SpeakerRole::User
+            && let Some(name) = self.other_persona(found)
+        {
+            return MemorySource::Heard(name);
+        }
+
         let seat = found.indexed.line.seat;
         let current = self.reading.search.current_talk.as_ref();
         match (&self.kinds[found.source], current) {

@@ -108,6 +108,11 @@ impl MemorySearch {
         })
     }
 
+    /// The id of the persona that the person who asks has in the current talk.
+    pub(super) fn persona(&self) -> Option<Uuid> {
+        self.current_talk.as_ref()?.room.persona_of(self.person?)
+    }
+
     pub(super) fn addressed_person(&self) -> Option<Uuid> {
         let current = self.current_talk.as_ref()?;
         current.room.member(current.to)?.account

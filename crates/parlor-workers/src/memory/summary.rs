@@ -6,7 +6,6 @@ use crate::step::WorldRuntime;
 use crate::turn::chat_model;
 use chrono::{DateTime, Utc};
 use parking_lot::Mutex;
-use parlor_model::nameless::NAMELESS;
 use parlor_model::past_talks::Past;
 use parlor_model::prompt::MemorySource;
 use parlor_model::recallable::is_recallable;
@@ -103,14 +102,10 @@ impl Summaries {
         self: Arc<Self>,
         due: Arc<DueSummary>,
         runtime: Arc<WorldRuntime>,
-        mut prompt: Prompt,
+        prompt: Prompt,
     ) {
         if !self.renewing.lock().insert(due.of.clone()) {
             return;
-        }
-        // The summary is used in other talks too, where the person doesn't have this persona's name.
-        if prompt.addressed_persona().is_some() {
-            prompt.to = vec![NAMELESS.into()];
         }
         tokio::spawn(async move {
             if let Err(error) = self.summarize(&due, &runtime, &prompt).await {

@@ -185,10 +185,12 @@ impl RoomApi for RoomService {
             }
             has_space.clone()?;
             let runtime = host.runtime(&room.world)?;
-            let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
             // Somebody who had left comes back as themselves.
-            room.choose_persona(seat.map_err(full)?, None);
-            Ok(())
+            if let Some(seat) = room.person(account).map(|member| member.seat) {
+                room.choose_persona(seat, None);
+            }
+            let seat = rules(&runtime)?.seat_person(room, account, visitor.name.as_deref());
+            seat.map(drop).map_err(full)
         });
         seated.await.map_err(|error| match error {
             RoomError::UnknownRoom => RoomError::UnknownInvitation,
@@ -248,7 +250,8 @@ impl RoomApi for RoomService {
         let runtime = host.runtime(&room.world)?;
         let rules = rules(&runtime)?;
 
-        let persona = match room.persona_of(account) {
+        let chosen = room.persona_of(account);
+        let persona = match chosen {
             Some(id) => host.store().persona(account, id).await?,
             None => None,
         };
@@ -275,6 +278,10 @@ impl RoomApi for RoomService {
 
         let connecting = locked.change(|room| {
             room.seat_of(account).ok_or(RoomError::UnknownRoom)?;
+            let is_deleted = persona.is_none() && room.persona_of(account) == chosen;
+            if is_deleted {
+                room.choose_persona(seat, None);
+            }
             rules.seat_person(room, account, name).map_err(full)?;
             RoomRules::connect(room, seat, host.id, host.runner.clock().now());
             host.note_hosts(&local, room, &dead);
@@ -468,8 +475,10 @@ impl RoomHost {
                 RoomRules::set_standing(room, seat, standing);
             }
             RoomCommand::Appear { persona, name } => {
-                let seated = rules(&*runtime?)?.seat_person(room, account, name.as_deref());
-                room.choose_persona(seated.map_err(full)?, *persona);
+                room.choose_persona(own, *persona);
+                rules(&*runtime?)?
+                    .seat_person(room, account, name.as_deref())
+                    .map_err(full)?;
             }
             RoomCommand::Bring(character, name) => {
                 check_owner(room, account)?;

@@ -4,7 +4,7 @@ use super::data::{self, SpeakerNames};
 use super::{NOTES_TOKENS, PromptLimits};
 use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
-use parlor_model::room::NARRATOR;
+use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
 
 pub(in crate::llm) const SUMMARY_TOKENS_MAX: usize = 200;
@@ -20,18 +20,13 @@ pub(in crate::llm) fn summary_rows(
     lines: &[PromptLine],
 ) -> Vec<String> {
     let names = SpeakerNames::of(prompt);
-    let me = data::name(&prompt.speaker.name);
-    let whom = data::addressee(prompt, "the user");
     let room =
         (limits.context_tokens_max as usize).saturating_sub(SUMMARY_TOKENS_MAX + 2 * NOTES_TOKENS);
     let mut room = room.min(LINES_TOKENS_MAX);
     let rows = lines.iter().map_while(|line| {
-        let who = if line.from == prompt.speaker.name {
-            &me
-        } else if *line.from == *NARRATOR {
-            NARRATOR
-        } else {
-            &whom
+        let who = match line.from.as_str() {
+            NAMELESS => "the user".to_owned(),
+            name => data::name(name),
         };
         // Sanitizing takes longer than cutting, so most of what would be cut off afterwards is cut off first.
         let words = data::said(head(line.text.trim_start(), 2 * LINE_TOKENS_MAX), &names);
@@ -50,14 +45,24 @@ pub(in crate::llm) fn summary_request(
     lines: &[PromptLine],
 ) -> ModelRequest {
     let me = data::name(&prompt.speaker.name);
-    let whom = data::addressee(prompt, "the user");
+    let has_personas = prompt
+        .chat
+        .as_ref()
+        .is_some_and(|chat| chat.memories.has_personas);
+    let (whom, naming) = match has_personas {
+        true => (
+            "each visitor".to_owned(),
+            " Different names are different people: say of each fact whose it is.",
+        ),
+        false => (data::addressee(prompt, "the user"), ""),
+    };
     let read = summary_rows(prompt, limits, lines);
     let before = match data::line(before) {
         before if before.is_empty() => before,
         before => format!("Known so far: {before}\n\n"),
     };
     let asked = format!(
-        "{before}Chat:\n{}\n\nSummarize in at most 80 words what is known of {whom}.",
+        "{before}Chat:\n{}\n\nSummarize in at most 80 words what is known of {whom}.{naming}",
         read.join("\n")
     );
     ModelRequest {

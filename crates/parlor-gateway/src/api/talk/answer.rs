@@ -113,7 +113,10 @@ fn body(
     state: Option<AnswerState>,
 ) -> Response {
     let named = awaited.line;
-    let line = ShownLine { named, help };
+    let line = ShownLine {
+        help,
+        ..named.into()
+    };
     let answers: Vec<_> = awaited.answers.into_iter().map(ShownLine::from).collect();
     let answer = answers.first().cloned();
     let message = state.map(state_in_words);

@@ -20,10 +20,9 @@ macro_rules! choices {
             changeable: TalkChange {
                 title: $request.title.take(),
                 greeting: $request.greeting,
-                kept_greeting: None,
                 note: $request.note.take(),
-                shares_story: None,
                 persona: Some($talks.persona_choice($owner, $request.persona).await?),
+                ..TalkChange::default()
             },
             is_blank: $request.blank.unwrap_or_default(),
         })
@@ -140,10 +139,10 @@ impl TalkWish {
         Ok(TalkChange {
             title: self.title,
             greeting: self.greeting,
-            kept_greeting: None,
             note: self.note,
             shares_story: self.share_story,
             persona,
+            ..TalkChange::default()
         })
     }
 }

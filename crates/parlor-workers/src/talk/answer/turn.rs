@@ -28,7 +28,7 @@ impl TurnContext<'_> {
             .iter()
             .enumerate()
             .map(|(place, line)| AudibleLine {
-                from: self.room.name_of(line.seat),
+                from: self.room.name_at(line.seat, line.at),
                 text: &line.text,
                 is_own: line.seat == self.turn.speaker,
                 person: (line.role == SpeakerRole::User).then_some(line.seat),

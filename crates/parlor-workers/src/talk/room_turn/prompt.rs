@@ -99,7 +99,7 @@ impl TurnWriter<'_> {
             return Ok(None);
         }
         let quote = Quote {
-            who: room.name_of(heard.seat),
+            who: room.name_at(heard.seat, heard.at),
             text: heard.text,
         };
         let world = runtime.engine.world();

@@ -77,8 +77,14 @@ impl<'a> DatedLines<'a> {
         let words = data::quoted(&line.text, &layout.names);
         let mut row = match &line.source {
             _ if line.is_narration => format!("This happened: \"{words}\""),
-            MemorySource::Own => format!("You said \"{words}\""),
+            MemorySource::Own => match &line.other_persona {
+                Some(name) => format!("You said to {} \"{words}\"", layout.called(name)),
+                None => format!("You said \"{words}\""),
+            },
             MemorySource::Heard(name) => format!("{} said \"{words}\"", layout.called(name)),
+            MemorySource::Notebook if layout.chat.memories.has_personas => {
+                format!("You were left the note \"{words}\"")
+            }
             MemorySource::Notebook => format!("{} noted \"{words}\"", layout.whom()),
         };
         if let Some(deeds) = &line.deeds {
@@ -149,7 +155,8 @@ impl ChatLayout<'_> {
 
     fn called(&self, name: &str) -> String {
         match name {
-            NAMELESS => self.whom(),
+            NAMELESS if self.prompt.to == [NAMELESS] => self.whom(),
+            NAMELESS => "somebody else".to_owned(),
             name => data::name(name),
         }
     }
@@ -219,6 +226,9 @@ impl ChatLayout<'_> {
         let summary = data::noted(&self.chat.memories.summary, &self.names);
         match head(&summary, SUMMARY_TOKENS_MAX.min(self.memory_tokens / 2)) {
             "" => String::new(),
+            summary if self.chat.memories.has_personas => {
+                format!("\n\nWhat you remember of the people you have met:\n{summary}")
+            }
             summary => format!("\n\nWhat you remember of {}:\n{summary}", self.whom()),
         }
     }
