@@ -90,7 +90,7 @@ async fn lines_change_over_http(setting: Setting) {
         prompt.contains("train") && !prompt.contains("boat"),
         "{prompt}"
     );
-    assert!(!prompt.contains(&first), "it replied to the old words");
+    assert!(prompt.contains(&first), "it repeats none of the old words");
 
     let branch = post(&theirs, "branch").await.expect(201);
     let copied = ann

@@ -99,7 +99,7 @@ async fn changes_to_single_entries_outlast_a_kill_and_stay_with_their_owner() {
 }
 
 #[tokio::test]
-async fn a_recalled_name_is_removed_from_prompts_with_its_entry_or_its_talk() {
+async fn a_name_is_no_longer_recalled_once_its_entry_or_its_talk_is_deleted() {
     let mut chat = ModelChat::plain(Setting::Embedded).await;
     chat.provider.reply_with(|asked| {
         let knows = asked.body.to_string().contains("Ottilie");
@@ -138,7 +138,12 @@ async fn a_recalled_name_is_removed_from_prompts_with_its_entry_or_its_talk() {
         let path = format!("/me/sessions/{second}/messages");
         let line = json!({ "content": "Go on." });
         let said = chat.ask(&who.token, Method::POST, &path, line).await;
-        assert_eq!(said.expect(200)["answer"]["content"], "I see.");
+        // Deleting one talk leaves the history of another as it is.
+        let expected = match who.username.as_str() {
+            "deletes" => "Greet Ottilie for me.",
+            _ => "I see.",
+        };
+        assert_eq!(said.expect(200)["answer"]["content"], expected);
         let shown = who.get(&chat.api, &path).await.expect(200);
         assert!(shown.to_string().contains("Greet Ottilie"), "{shown}");
     }

@@ -22,6 +22,11 @@ impl LineKey {
         Self(Uuid::new_v5(&key.0, line.text.as_bytes()))
     }
 
+    /// Like [`Self::of_wording`], for a mark that applies only to recall.
+    pub fn of_recalled_wording(line: &RoomLine) -> Self {
+        Self(Uuid::new_v5(&Self::of_wording(line).0, b"recall"))
+    }
+
     /// The id of the line that has this key and was said at `at`.
     pub fn id_at(self, at: DateTime<Utc>) -> MessageId {
         MessageId(Self::of(MessageId(self.0), at).0)

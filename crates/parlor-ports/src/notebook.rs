@@ -43,6 +43,14 @@ impl NotebookMark {
         }
     }
 
+    /// Like [`Self::withholding`], but the answer stays in the history of its own talk.
+    pub fn withholding_from_recall(answer: &RoomLine) -> Self {
+        Self {
+            key: LineKey::of_recalled_wording(answer),
+            ..Self::withholding(answer)
+        }
+    }
+
     pub fn is_withholding(&self) -> bool {
         self.hides_line && self.talk.is_none() && self.text.is_none()
     }

@@ -152,12 +152,12 @@ pub trait RoomApi: Send + Sync {
     ) -> Result<PromptView, RoomError>;
 
     /// Keeps the answers that drew on what is taken back out of this character's prompts, in all of this person's chats
-    /// and rooms. Repeating one of `names` doesn't count.
+    /// and rooms. `said_in` is the talk in which the words were said, if there is one.
     async fn withhold_answers(
         &self,
         of: &Acquaintance,
         taken_back: TakenBack,
-        names: Vec<Name>,
+        said_in: Option<&Room>,
     ) -> Result<(), RoomError>;
 
     /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An

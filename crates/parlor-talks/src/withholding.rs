@@ -75,8 +75,6 @@ impl Talks {
         let Some(rooms) = &self.rooms else {
             return Ok(());
         };
-        let members = talk.iter().flat_map(|talk| &talk.members);
-        let names = members.map(|member| member.name.clone()).collect();
-        Ok(rooms.withhold_answers(of, taken_back, names).await?)
+        Ok(rooms.withhold_answers(of, taken_back, talk).await?)
     }
 }

@@ -2,15 +2,14 @@
 //!
 //! A model's prompt may contain a person's whole history. If every answer whose prompt contained
 //! the line counted, deleting one line would withhold all later answers. So an answer counts only
-//! if it replies to the line, or repeats words that the line introduced.
+//! if it repeats words that the line introduced, or replies to a line that is deleted.
 
 use super::index::{IndexedLine, LineIndex};
-use super::taken_back::{TakenBack, TakenBackLine, WordRarity};
-use super::terms::{Term, TermCache, distinct_terms, folded_words};
+use super::taken_back::{LostWord, TakenBack, TakenBackLine, WordRarity};
+use super::terms::{Term, TermCache, folded_words};
 use crate::conversation::SpeakerRole;
 use crate::id::ConversationId;
 use crate::line_key::LineKey;
-use crate::name::Name;
 use crate::room::RoomLine;
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
@@ -19,20 +18,47 @@ use foldhash::{HashMap, HashSet};
 /// repeated by chance.
 const FEW_WORDS: usize = 16;
 
+/// How many letters an inflection may add to a name.
+const ENDING_CHARS_MAX: usize = 3;
+
+/// The words that prompts have regardless of what is said, such as those of a card. No line introduces them.
+#[derive(Debug, Default)]
+pub struct GivenWords(HashSet<Term>);
+
+impl GivenWords {
+    pub fn of<'a>(texts: impl IntoIterator<Item = &'a str>) -> Self {
+        let mut known = TermCache::default();
+        Self(
+            texts
+                .into_iter()
+                .flat_map(|text| known.distinct_terms(text))
+                .collect(),
+        )
+    }
+
+    /// True if an answer could have all that it repeats from these words.
+    pub fn explain(&self, answer: &EchoingAnswer) -> bool {
+        !answer.is_reply && answer.repeated.iter().all(|term| self.0.contains(term))
+    }
+}
+
 /// An answer that drew on what is taken back.
-#[derive(Debug, Clone, Copy)]
-pub struct EchoingAnswer<'a> {
-    pub line: &'a RoomLine,
+#[derive(Debug, Clone)]
+pub struct EchoingAnswer {
+    pub line: RoomLine,
     pub talk: ConversationId,
     /// False if the answer can only have recalled the words from another talk.
     pub shares_talk: bool,
+    is_reply: bool,
+    repeated: Vec<Term>,
 }
 
 /// A line that is taken back.
 struct EchoSource {
     key: LineKey,
     at: DateTime<Utc>,
-    lost: HashMap<Term, WordRarity>,
+    lost: HashMap<Term, LostWord>,
+    is_deleted: bool,
 }
 
 /// A word that a line introduced.
@@ -46,8 +72,14 @@ struct IntroducedWord<'a> {
 }
 
 impl IntroducedWord<'_> {
-    /// True if an answer that was given at `at`, and has `terms`, repeats this word by more than chance.
-    fn is_echoed(&self, terms: &[Term], at: DateTime<Utc>, is_one_of_few: bool) -> bool {
+    /// True if an answer that was given at `at`, and has these words and terms, repeats this word by more than chance.
+    fn is_echoed(
+        &self,
+        words: &[String],
+        terms: &[Term],
+        at: DateTime<Utc>,
+        is_one_of_few: bool,
+    ) -> bool {
         if at < self.source.at || self.said_again_at.is_some_and(|again| again <= at) {
             return false;
         }
@@ -55,8 +87,12 @@ impl IntroducedWord<'_> {
         let lost = &self.source.lost;
         let shared = terms.iter().filter(|term| lost.contains_key(term)).count();
         match self.rarity {
-            // Many languages inflect names, so any word with the same root counts.
-            WordRarity::NameOrNumber => true,
+            WordRarity::NameOrNumber => {
+                terms.contains(&self.term)
+                    || words
+                        .iter()
+                        .any(|word| is_inflection(word, &lost[&self.term].folded))
+            }
             _ if !terms.contains(&self.term) => false,
             WordRarity::Uncommon => is_one_of_few || 2 * shared >= lost.len(),
             WordRarity::Everyday => 2 * shared > lost.len(),
@@ -64,19 +100,26 @@ impl IntroducedWord<'_> {
     }
 }
 
+/// Many languages change the last letter of a name, or add an ending to it.
+fn is_inflection(word: &str, name: &str) -> bool {
+    let stem = name.strip_suffix(char::is_alphabetic).unwrap_or(name);
+    word.strip_prefix(stem).is_some_and(|ending| {
+        ending.chars().count() <= 1 + ENDING_CHARS_MAX && !ending.contains(char::is_numeric)
+    })
+}
+
 /// A search among all lines that a character shares with a person.
 pub struct EchoSearch<'a> {
     pub indexes: &'a [&'a LineIndex],
     pub taken_back: &'a TakenBack,
-    /// The names that appear in the prompts regardless of what was said.
-    pub names: &'a [Name],
+    pub given: &'a GivenWords,
     /// Returns true for a line that is already excluded from prompts.
     pub is_gone: &'a dyn Fn(&RoomLine) -> bool,
 }
 
 impl<'a> EchoSearch<'a> {
     /// The characters' lines that drew on what is taken back, including their copies.
-    pub fn answers(&self) -> Vec<EchoingAnswer<'a>> {
+    pub fn answers(&self) -> Vec<EchoingAnswer> {
         let sources = self.sources();
         let Some(earliest) = sources.first().map(|source| source.at) else {
             return Vec::new();
@@ -93,24 +136,26 @@ impl<'a> EchoSearch<'a> {
         }
 
         let mut known_terms = TermCache::default();
-        let mut repeats_a_word = |answer: &RoomLine| {
-            let mut terms = known_terms.terms(&folded_words(&answer.text));
+        let mut repeated_in = |answer: &RoomLine| -> Vec<Term> {
+            let words = folded_words(&answer.text);
+            let mut terms = known_terms.terms(&words);
             terms.dedup();
-            let mut words = terms
+            terms
                 .iter()
                 .filter_map(|term| by_root.get(&term.root))
-                .flatten();
-            words.any(|word| word.is_echoed(&terms, answer.at, are_few))
+                .flatten()
+                .filter(|word| word.is_echoed(&words, &terms, answer.at, are_few))
+                .map(|word| word.term)
+                .collect()
         };
 
-        let keys: HashSet<_> = sources.iter().map(|source| source.key).collect();
-        let with_source = self.lines().filter(|(_, one)| keys.contains(&one.key));
-        let talks_with_source: HashSet<_> = with_source.map(|(talk, _)| talk).collect();
+        let talks_with_source = self.talks_with(&sources);
         // A talk's replies are deleted with it, and its branches keep theirs.
-        let is_reply = |one: &IndexedLine| {
-            !matches!(self.taken_back, TakenBack::Talk(_))
-                && one.origin.is_some_and(|origin| keys.contains(&origin.key))
-        };
+        let deleted: HashSet<_> = sources
+            .iter()
+            .filter(|source| source.is_deleted && !matches!(self.taken_back, TakenBack::Talk(_)))
+            .map(|source| source.key)
+            .collect();
 
         let later_answers = self.lines().filter(|(talk, one)| {
             // Narration is written by a game, and shares words with a line without drawing on it.
@@ -118,12 +163,28 @@ impl<'a> EchoSearch<'a> {
             is_answer && one.line.at >= earliest && self.stays(*talk, one)
         });
         later_answers
-            .filter(|(_, one)| is_reply(one) || repeats_a_word(&one.line))
-            .map(|(talk, one)| EchoingAnswer {
-                line: &one.line,
-                talk,
-                shares_talk: talks_with_source.contains(&talk),
+            .filter_map(|(talk, one)| {
+                let is_reply = one
+                    .origin
+                    .is_some_and(|origin| deleted.contains(&origin.key));
+                let repeated = repeated_in(&one.line);
+                (is_reply || !repeated.is_empty()).then(|| EchoingAnswer {
+                    line: one.line.clone(),
+                    talk,
+                    shares_talk: talks_with_source.contains(&talk),
+                    is_reply,
+                    repeated,
+                })
             })
+            .collect()
+    }
+
+    /// The talks in which the words were said.
+    fn talks_with(&self, sources: &[EchoSource]) -> HashSet<ConversationId> {
+        let keys: HashSet<_> = sources.iter().map(|source| source.key).collect();
+        self.lines()
+            .filter(|(_, one)| keys.contains(&one.key))
+            .map(|(talk, _)| talk)
             .collect()
     }
 
@@ -149,9 +210,15 @@ impl<'a> EchoSearch<'a> {
         let mut sources = Vec::new();
         for line in lines {
             let lost = line.lost_terms();
-            if !lost.is_empty() || line.replacement.is_empty() {
+            let is_deleted = line.replacement.is_empty();
+            if !lost.is_empty() || is_deleted {
                 let TakenBackLine { key, at, .. } = line;
-                sources.push(EchoSource { key, at, lost });
+                sources.push(EchoSource {
+                    key,
+                    at,
+                    lost,
+                    is_deleted,
+                });
             }
         }
         sources.sort_by_key(|source| source.at);
@@ -174,7 +241,7 @@ impl<'a> EchoSearch<'a> {
     fn introduced_words<'s>(&self, sources: &'s [EchoSource]) -> Vec<IntroducedWord<'s>> {
         let mut first_uses: HashMap<Term, IntroducedWord<'_>> = HashMap::default();
         for source in sources {
-            for (&term, &rarity) in &source.lost {
+            for (&term, &LostWord { rarity, .. }) in &source.lost {
                 let word = first_uses.entry(term).or_insert(IntroducedWord {
                     term,
                     source,
@@ -185,14 +252,9 @@ impl<'a> EchoSearch<'a> {
             }
         }
 
-        let names: HashSet<_> = self
-            .names
-            .iter()
-            .flat_map(|name| distinct_terms(name))
-            .collect();
         let mut words: Vec<_> = first_uses.into_values().collect();
         words.retain_mut(|word| {
-            let mut is_new = !names.contains(&word.term);
+            let mut is_new = !self.given.0.contains(&word.term);
             for (talk, one) in self.lines_with(word.term) {
                 if one.line.at < word.source.at {
                     is_new &= (self.is_gone)(&one.line);

@@ -14,6 +14,7 @@ mod later_lines;
 mod passages;
 mod past;
 mod ranking;
+mod respelling;
 mod subjects;
 mod taken_back;
 mod terms;
@@ -23,7 +24,7 @@ mod vector;
 mod wording;
 
 pub use self::cue::RecallCue;
-pub use self::echoes::{EchoSearch, EchoingAnswer};
+pub use self::echoes::{EchoSearch, EchoingAnswer, GivenWords};
 pub use self::index::{IndexedLine, IndexedTalk, LineIndex};
 pub use self::passages::{passages, text_to_embed};
 pub use self::past::{FoundLine, Past, RecallScope};

@@ -1,6 +1,7 @@
 //! Describes what a person takes back, and which words a line loses as a result.
 
 use super::passages::passages;
+use super::respelling::respelt_words;
 use super::terms::{Term, distinct_terms};
 use crate::id::ConversationId;
 use crate::line_key::LineKey;
@@ -61,6 +62,12 @@ impl WordRarity {
     }
 }
 
+/// A word that a line loses.
+pub(super) struct LostWord {
+    pub(super) folded: String,
+    pub(super) rarity: WordRarity,
+}
+
 impl TakenBackLine {
     pub fn of(line: &RoomLine, replacement: &str) -> Self {
         Self {
@@ -71,22 +78,30 @@ impl TakenBackLine {
         }
     }
 
-    /// The terms that the replacement lacks.
-    pub(super) fn lost_terms(&self) -> HashMap<Term, WordRarity> {
+    /// The terms that the replacement lacks, in any spelling.
+    pub(super) fn lost_terms(&self) -> HashMap<Term, LostWord> {
         let kept = distinct_terms(&self.replacement);
+        let respelt = respelt_words(&self.text, &self.replacement);
         let mut lost = HashMap::default();
         for passage in passages(&self.text) {
             for word in words::words(passage) {
                 let is_single_sign =
                     word.text.starts_with(is_dense) && word.text.chars().count() == 1;
                 let term = Term::of(&word.text);
-                if is_filler(&word.text) || is_single_sign || kept.contains(&term) {
+                if is_filler(&word.text)
+                    || is_single_sign
+                    || kept.contains(&term)
+                    || respelt.contains(&word.text)
+                {
                     continue;
                 }
 
                 let rarity = WordRarity::of(&word, term, passage);
-                let known = lost.entry(term).or_insert(rarity);
-                *known = rarity.max(*known);
+                let known = lost.entry(term).or_insert(LostWord {
+                    folded: word.text,
+                    rarity,
+                });
+                known.rarity = rarity.max(known.rarity);
             }
         }
         lost

@@ -286,7 +286,7 @@ fn echoes(index: &LineIndex, text: Option<&str>, replacement: &str) -> Vec<Strin
     let search = EchoSearch {
         indexes: &[index],
         taken_back: &taken_back,
-        names: &["Tony".into()],
+        given: &GivenWords::of(["Tony guards Brennock."]),
         is_gone: &|_| false,
     };
     search
@@ -315,7 +315,7 @@ fn an_answer_drew_on_a_line_if_it_replies_to_it_or_repeats_a_word_that_it_introd
     assert_eq!(found, ["I am so sorry.", "How is the lymphoma?"]);
 
     let edited = echoes(&index, Some(secret), "Tony, the doctor says I have a cold.");
-    assert_eq!(edited, ["I am so sorry.", "How is the lymphoma?"]);
+    assert_eq!(edited, ["How is the lymphoma?"]);
     let extended = format!("{secret} What now?");
     assert!(echoes(&index, Some(secret), &extended).is_empty());
 }
@@ -391,4 +391,41 @@ fn an_echo_is_found_in_a_script_without_spaces() {
         (2, Ai, "哈尔滨冷吗？"),
     ]);
     assert_eq!(echoes(&index, None, ""), ["哈尔滨冷吗？"]);
+}
+
+#[test]
+fn a_correction_of_spelling_takes_nothing_back() {
+    for (typed, corrected) in [
+        ("I ask for a rooom.", "I ask for a room."),
+        ("I open teh door of the inn.", "I open the door of the inn."),
+        ("Lets go.", "Let's go."),
+        ("It is neccesary.", "It is necessary."),
+        ("I look for Fenwik.", "I look for Fenwick."),
+        ("We row to the light house.", "We row to the lighthouse."),
+        ("I drink alot.", "I drink a lot."),
+        ("Ich suche den Schlüsel.", "Ich suche den Schlüssel."),
+    ] {
+        let index = index_of(&[(1, User, typed), (1, Ai, typed), (1, Ai, corrected)]);
+        assert!(echoes(&index, Some(typed), corrected).is_empty(), "{typed}");
+    }
+
+    let index = index_of(&[(1, User, "My PIN is 4711."), (1, Ai, "4711, then.")]);
+    assert_eq!(
+        echoes(&index, Some("My PIN is 4711."), "My PIN is 4712."),
+        ["4711, then."]
+    );
+}
+
+#[test]
+fn a_word_of_the_card_or_one_that_only_begins_like_a_name_is_not_an_echo() {
+    let asked = "Is this Brennock, where Constance lives?";
+    let index = index_of(&[
+        (1, User, asked),
+        (1, Ai, "This is Brennock. Consider yourself welcome."),
+        (1, Ai, "Constance has left."),
+    ]);
+    assert_eq!(
+        echoes(&index, Some(asked), "Where am I?"),
+        ["Constance has left."]
+    );
 }

@@ -76,6 +76,32 @@ impl MacroValues {
 }
 
 impl Character {
+    /// All that the character's author has written for its prompts, with the macros unexpanded.
+    pub fn authored_texts(&self) -> Vec<&str> {
+        let mut texts = vec![&self.persona, &self.about, &self.wants];
+        texts.extend(self.likes.iter().chain(&self.catchphrases));
+
+        if let Some(fields) = self.card.as_deref().map(Card::fields) {
+            texts.extend([
+                &fields.scenario,
+                &fields.first_mes,
+                &fields.mes_example,
+                &fields.system_prompt,
+                &fields.post_history_instructions,
+            ]);
+            texts.extend(&fields.alternate_greetings);
+            texts.extend(fields.depth_prompt.iter().map(|note| &note.text));
+            for entry in fields.book.iter().flat_map(|book| &book.entries) {
+                texts.extend([&entry.name, &entry.content]);
+            }
+        }
+        texts
+            .into_iter()
+            .map(String::as_str)
+            .chain([self.name.as_str()])
+            .collect()
+    }
+
     /// The first message of the character's card, which greets people it has not talked with yet.
     pub fn first_words(&self, to: &[Name], moment: GreetingMoment) -> Option<String> {
         self.greeting(0, to, moment)

@@ -66,12 +66,23 @@ impl Forgetting {
     /// Returns true if a line is excluded from every prompt, even in its own talk, because it was
     /// removed from the notebook or is a withheld answer.
     pub(crate) fn hides(&self, line: &RoomLine) -> bool {
+        self.is_removed(line) || self.is_withheld(line, LineKey::of_wording)
+    }
+
+    /// Like [`Self::hides`], and also true for an answer that drew on a talk that was deleted.
+    pub(super) fn hides_from_recall(&self, line: &RoomLine) -> bool {
+        self.hides(line) || self.is_withheld(line, LineKey::of_recalled_wording)
+    }
+
+    fn is_removed(&self, line: &RoomLine) -> bool {
         let key = LineKey::of(line.id, line.at);
-        let is_removed = line
-            .account
-            .is_some_and(|person| self.hidden.contains(&(person, key)));
-        let withheld = self.withheld.get(&line.at.timestamp_micros());
-        is_removed || withheld.is_some_and(|keys| keys.contains(&LineKey::of_wording(line)))
+        line.account
+            .is_some_and(|person| self.hidden.contains(&(person, key)))
+    }
+
+    fn is_withheld(&self, line: &RoomLine, key_of: fn(&RoomLine) -> LineKey) -> bool {
+        let keys = self.withheld.get(&line.at.timestamp_micros());
+        keys.is_some_and(|keys| keys.contains(&key_of(line)))
     }
 
     /// Like [`Self::covers`], but checks the line that this one derives from.

@@ -305,7 +305,7 @@ impl RecallScope for MemoryReach<'_> {
             && !search.playthrough.has_abandoned(line.at)
             && search.character_since.is_none_or(|since| since <= line.at)
             && !forgetting.covers(line)
-            && !forgetting.hides(line)
+            && !forgetting.hides_from_recall(line)
             && !found.indexed.origin.is_some_and(is_forgotten)
     }
 }

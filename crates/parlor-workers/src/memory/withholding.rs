@@ -5,15 +5,16 @@ use super::reach::{MemoryReading, snapshots};
 use super::search::MemorySearch;
 use crate::past_cache::off_thread;
 use crate::step::StepRunner;
-use parlor_model::past_talks::{EchoSearch, TakenBack, TakenBackLine};
-use parlor_model::room::{Room, RoomLine};
+use parlor_model::past_talks::{EchoSearch, EchoingAnswer, GivenWords, TakenBack, TakenBackLine};
+use parlor_model::room::{Room, RoomLine, TalkOptions};
 use parlor_model::world::PeopleMemory;
-use parlor_model::{ConversationId, Name};
+use parlor_model::{ConversationId, World};
 use parlor_ports::PortResult;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::notebook::NotebookMark;
 use parlor_ports::store::Store;
 use std::collections::HashMap;
+use std::sync::Arc;
 
 /// Withholds the answers that drew on a line whose text is replaced by `replacement`, or deleted if that is empty.
 pub(crate) async fn withhold_for_line(
@@ -23,12 +24,11 @@ pub(crate) async fn withhold_for_line(
     replacement: &str,
 ) -> PortResult<()> {
     let taken_back = TakenBack::Lines(vec![TakenBackLine::of(line, replacement)]);
-    let names: Vec<_> = talk.members.iter().map(|one| one.name.clone()).collect();
     for of in Acquaintance::all_in(talk) {
         // A model also draws on what was said aloud while a person was away, when it answers them later.
         let seat = talk.person(of.owner).map(|person| person.seat);
         if seat.is_some_and(|seat| !line.whisper || line.audience.contains(&seat)) {
-            withhold(runner, &of, taken_back.clone(), names.clone()).await?;
+            withhold(runner, &of, taken_back.clone(), Some(talk)).await?;
         }
     }
     Ok(())
@@ -39,43 +39,37 @@ pub(crate) async fn withhold(
     runner: &StepRunner,
     of: &Acquaintance,
     taken_back: TakenBack,
-    names: Vec<Name>,
+    said_in: Option<&Room>,
 ) -> PortResult<()> {
     let Some(world) = runner.worlds().get(&of.world) else {
         return Ok(());
     };
     let recalls_other_talks = world.memory.people == PeopleMemory::Always;
     let store = &**runner.store();
-    let search = MemorySearch::for_notebook(world, of);
-    let sources = search.sources(runner, false).await?;
-    let reading = MemoryReading::load(store, search, PersonMemory::default(), &sources).await?;
-    let snapshots = snapshots(&sources).await;
+    // Deleting one talk never changes the history of another.
+    let mark_of = match taken_back {
+        TakenBack::Talk(_) => NotebookMark::withholding_from_recall,
+        _ => NotebookMark::withholding,
+    };
 
-    let by_talk = off_thread(move || {
-        let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
-        let search = EchoSearch {
-            indexes: &indexes,
-            taken_back: &taken_back,
-            names: &names,
-            is_gone: &|line| reading.forgetting.hides(line),
-        };
-        let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
-        for answer in search.answers() {
-            let marks = by_talk
-                .entry((answer.talk, answer.shares_talk))
-                .or_default();
-            marks.push(NotebookMark::withholding(answer.line));
-        }
-        by_talk
-    });
+    let mut by_talk: HashMap<_, Vec<_>> = HashMap::new();
+    for answer in echoing_answers(runner, world, of, taken_back, said_in).await? {
+        by_talk.entry(answer.talk).or_default().push(answer);
+    }
 
     // A line and its copies share one mark.
     let mut by_key = HashMap::new();
-    for ((talk, shares_talk), marks) in by_talk.await? {
-        if shares_talk || recalls_other_talks && !is_blank(store, talk).await? {
-            by_key.extend(marks.into_iter().map(|mark| (mark.key, mark)));
-        }
+    for (talk, answers) in by_talk {
+        let options = options_of(store, talk).await?;
+        let note = GivenWords::of([options.note.as_str()]);
+        let marks = answers
+            .iter()
+            .filter(|answer| answer.shares_talk || recalls_other_talks && !options.is_blank)
+            .filter(|answer| !note.explain(answer))
+            .map(|answer| mark_of(&answer.line));
+        by_key.extend(marks.map(|mark| (mark.key, mark)));
     }
+
     if by_key.is_empty() {
         return Ok(());
     }
@@ -83,10 +77,80 @@ pub(crate) async fn withhold(
     store.change_notebook(of, &marks, &[]).await
 }
 
-async fn is_blank(store: &dyn Store, talk: ConversationId) -> PortResult<bool> {
+async fn echoing_answers(
+    runner: &StepRunner,
+    world: Arc<World>,
+    of: &Acquaintance,
+    taken_back: TakenBack,
+    said_in: Option<&Room>,
+) -> PortResult<Vec<EchoingAnswer>> {
+    let store = &**runner.store();
+    let members = said_in.iter().flat_map(|talk| &talk.members);
+    let slugs = members.filter_map(|member| Some(&member.character.as_ref()?.slug));
+    let characters: Vec<_> = slugs
+        .filter(|slug| **slug != of.character)
+        .chain([&of.character])
+        .filter_map(|slug| world.character(slug).cloned())
+        .collect();
+    let of_members = match said_in {
+        Some(talk) => names_and_personas(store, talk, &taken_back).await?,
+        None => Vec::new(),
+    };
+
+    let search = MemorySearch::for_notebook(world, of);
+    let sources = search.sources(runner, false).await?;
+    let reading = MemoryReading::load(store, search, PersonMemory::default(), &sources).await?;
+    let snapshots = snapshots(&sources).await;
+
+    off_thread(move || {
+        let indexes: Vec<_> = snapshots.iter().map(|one| &*one.index).collect();
+        let authored = characters.iter().flat_map(|one| one.authored_texts());
+        let search = EchoSearch {
+            indexes: &indexes,
+            taken_back: &taken_back,
+            given: &GivenWords::of(authored.chain(of_members.iter().map(String::as_str))),
+            is_gone: &|line| reading.forgetting.hides(line),
+        };
+        search.answers()
+    })
+    .await
+}
+
+/// The members' names, and the descriptions of their personas if only single lines are taken back.
+async fn names_and_personas(
+    store: &dyn Store,
+    talk: &Room,
+    taken_back: &TakenBack,
+) -> PortResult<Vec<String>> {
+    let mut texts = Vec::new();
+    for member in &talk.members {
+        texts.push(member.name.to_string());
+        texts.extend(
+            member
+                .earlier_personas
+                .0
+                .iter()
+                .map(|earlier| earlier.name.to_string()),
+        );
+
+        if matches!(taken_back, TakenBack::Lines(_))
+            && let Some((account, id)) = member.account.zip(talk.persona_in(member.seat))
+        {
+            texts.extend(
+                store
+                    .persona(account, id)
+                    .await?
+                    .map(|persona| persona.description),
+            );
+        }
+    }
+    Ok(texts)
+}
+
+async fn options_of(store: &dyn Store, talk: ConversationId) -> PortResult<TalkOptions> {
     if let Some(chat) = store.session(talk).await? {
-        return Ok(chat.options.is_blank);
+        return Ok(chat.options);
     }
     let room = store.room(talk).await?;
-    Ok(room.is_some_and(|room| room.state.options.is_blank))
+    Ok(room.map(|room| room.state.options).unwrap_or_default())
 }

@@ -122,9 +122,9 @@ impl RoomApi for RoomService {
         &self,
         of: &Acquaintance,
         taken_back: TakenBack,
-        names: Vec<Name>,
+        said_in: Option<&Room>,
     ) -> Result<(), RoomError> {
-        Ok(withhold(&self.0.runner, of, taken_back, names).await?)
+        Ok(withhold(&self.0.runner, of, taken_back, said_in).await?)
     }
 
     async fn make_of_chat(
