@@ -61,7 +61,14 @@ impl Talks {
         id: Uuid,
         words: PersonaWords,
     ) -> TalkResult<Persona> {
-        let persona = words.written_over(self.persona(owner, id).await?)?;
+        let before = self.persona(owner, id).await?;
+        let persona = words.written_over(before.clone())?;
+        if persona.description != before.description {
+            let talks = self.talks_with_persona(owner, id).await?;
+            self.withhold_answers_to_persona(&before, &persona.description, &talks)
+                .await?;
+        }
+
         let is_changed = self.store.change_persona(&persona).await?;
         is_changed
             .then_some(persona)
@@ -70,7 +77,11 @@ impl Talks {
 
     /// In the talks that had the persona, the person is themselves again. Their earlier lines keep its name.
     pub async fn delete_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<()> {
+        let persona = self.persona(owner, id).await?;
         let talks = self.talks_with_persona(owner, id).await?;
+        self.withhold_answers_to_persona(&persona, "", &talks)
+            .await?;
+
         let current = talks
             .iter()
             .filter(|talk| talk.room.persona_of(owner) == Some(id));
@@ -110,7 +121,7 @@ impl Talks {
     async fn talks_with_persona(&self, owner: Uuid, id: Uuid) -> TalkResult<Vec<StoredTalk>> {
         let rooms = self.rooms_ever_joined(owner).await?.into_iter();
         let mut talks: Vec<_> = rooms
-            .filter(|room| room.has_played(owner, id))
+            .filter(|room| room.played_since(owner, id).is_some())
             .map(StoredTalk::from)
             .collect();
 
@@ -122,7 +133,7 @@ impl Talks {
                 .sessions(&filter, after, CHATS_READ_AT_ONCE)
                 .await?;
             let chats = page.items.into_iter().map(|chat| self.of_chat(chat));
-            talks.extend(chats.filter(|chat| chat.room.has_played(owner, id)));
+            talks.extend(chats.filter(|chat| chat.room.played_since(owner, id).is_some()));
             after = page.next;
             if after.is_none() {
                 return Ok(talks);

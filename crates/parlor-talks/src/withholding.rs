@@ -1,12 +1,13 @@
 //! Decides whose talks are searched for the answers that drew on something that is about to be deleted. Each of these
 //! calls comes before the deletion, because it needs the words.
 
-use crate::{TalkResult, Talks};
+use crate::{StoredTalk, TalkResult, Talks};
 use parlor_model::ConversationId;
 use parlor_model::past_talks::{TakenBack, TakenBackLine};
+use parlor_model::persona::Persona;
 use parlor_model::room::Room;
 use parlor_ports::memories::Acquaintance;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use uuid::Uuid;
 
 impl Talks {
@@ -45,17 +46,48 @@ impl Talks {
         Ok(())
     }
 
+    /// For a persona whose description becomes `replacement`. Searches the talks of everybody who has met it in `talks`.
+    pub(crate) async fn withhold_answers_to_persona(
+        &self,
+        persona: &Persona,
+        replacement: &str,
+        talks: &[StoredTalk],
+    ) -> TalkResult<()> {
+        let mut meetings: HashMap<_, Vec<_>> = HashMap::new();
+        for StoredTalk { room, .. } in talks {
+            if let Some(since) = room.played_since(persona.owner, persona.id) {
+                for of in Acquaintance::all_in(room) {
+                    meetings.entry(of).or_default().push((since, room));
+                }
+            }
+        }
+
+        for (of, mut met) in meetings {
+            met.sort_by_key(|(since, _)| *since);
+            let (since, first) = met[0];
+            let taken_back = TakenBack::Persona {
+                sentences: TakenBackLine::of_persona(persona, since, replacement),
+                talks: met.iter().map(|(_, room)| room.id).collect(),
+            };
+            self.withhold(&of, taken_back, Some(first)).await?;
+        }
+        Ok(())
+    }
+
     /// Searches the talks of everybody who has shared a room with this person.
     pub(crate) async fn withhold_answers_to_person(&self, account: Uuid) -> TalkResult<()> {
-        let seated = self.store.rooms_of(account, u32::MAX).await?;
-        let mut ids: Vec<_> = seated.into_iter().map(|room| room.id).collect();
-        ids.extend(self.store.rooms_without_seat(account).await?);
+        let rooms = self.rooms_ever_joined(account).await?.into_iter();
+        let shared: Vec<_> = rooms
+            .filter(|room| !room.has_had_only(account))
+            .map(StoredTalk::from)
+            .collect();
+        for persona in self.store.personas(account).await? {
+            self.withhold_answers_to_persona(&persona, "", &shared)
+                .await?;
+        }
 
         let mut searched = HashSet::new();
-        for id in ids {
-            let Some(room) = self.store.room(id).await? else {
-                continue;
-            };
+        for StoredTalk { room, .. } in shared {
             for of in Acquaintance::all_in(&room) {
                 if of.owner != account && searched.insert(of.clone()) {
                     self.withhold(&of, TakenBack::Person(account), Some(&room))

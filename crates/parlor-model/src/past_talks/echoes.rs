@@ -181,6 +181,9 @@ impl<'a> EchoSearch<'a> {
 
     /// The talks in which the words were said.
     fn talks_with(&self, sources: &[EchoSource]) -> HashSet<ConversationId> {
+        if let TakenBack::Persona { talks, .. } = self.taken_back {
+            return talks.iter().copied().collect();
+        }
         let keys: HashSet<_> = sources.iter().map(|source| source.key).collect();
         self.lines()
             .filter(|(_, one)| keys.contains(&one.key))
@@ -197,7 +200,11 @@ impl<'a> EchoSearch<'a> {
 
     /// The lines that are deleted or lose a word, oldest first.
     fn sources(&self) -> Vec<EchoSource> {
-        let lines = if let TakenBack::Lines(lines) = self.taken_back {
+        let lines = if let TakenBack::Lines(lines)
+        | TakenBack::Persona {
+            sentences: lines, ..
+        } = self.taken_back
+        {
             lines.clone()
         } else {
             let said = self.lines().filter(|(talk, one)| {
@@ -230,6 +237,7 @@ impl<'a> EchoSearch<'a> {
             TakenBack::Lines(lines) => lines.iter().any(|line| line.key == one.key),
             TakenBack::Talk(deleted) => talk == *deleted,
             TakenBack::Person(account) => one.line.account == Some(*account),
+            TakenBack::Persona { .. } => false,
         }
     }
 

@@ -3,8 +3,10 @@
 use super::passages::passages;
 use super::respelling::respelt_words;
 use super::terms::{Term, distinct_terms};
+use crate::card::with_names;
 use crate::id::ConversationId;
 use crate::line_key::LineKey;
+use crate::persona::Persona;
 use crate::room::RoomLine;
 use crate::words::{self, Word, is_dense, is_filler};
 use chrono::{DateTime, Utc};
@@ -26,6 +28,11 @@ pub enum TakenBack {
     Talk(ConversationId),
     /// All that the person with this account has said.
     Person(Uuid),
+    /// The sentences of a persona's description, and the talks in which it was played.
+    Persona {
+        sentences: Vec<TakenBackLine>,
+        talks: Vec<ConversationId>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,6 +83,20 @@ impl TakenBackLine {
             text: line.text.clone(),
             replacement: replacement.to_owned(),
         }
+    }
+
+    /// Each sentence of a persona's description, as if it had been said at `at`. The persona's name is not taken back.
+    pub fn of_persona(persona: &Persona, at: DateTime<Utc>, replacement: &str) -> Vec<Self> {
+        let sentences = persona.description.split(['.', '!', '?', ';', '\n', '。']);
+        sentences
+            .filter(|sentence| !replacement.contains(sentence))
+            .map(|sentence| Self {
+                key: LineKey(persona.id),
+                at,
+                text: with_names(sentence, Some(&persona.name), &persona.name),
+                replacement: format!("{} {replacement}", persona.name),
+            })
+            .collect()
     }
 
     /// The terms that the replacement lacks, in any spelling.

@@ -5,7 +5,7 @@ use super::{CHARACTER_SEAT, Privacy, Room, SeatNumber, SeatPersona};
 use crate::likeness::look_alike;
 use crate::name::Name;
 use crate::persona::EarlierPersona;
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, TimeDelta, Utc};
 use uuid::Uuid;
 
 impl Room {
@@ -19,14 +19,16 @@ impl Room {
         self.state.personas.get(&seat).map(|persona| persona.id)
     }
 
-    /// True if this person has the persona here, or had it while something was said.
-    pub fn has_played(&self, account: Uuid, persona: Uuid) -> bool {
-        let mut earlier = self
-            .person(account)
-            .into_iter()
-            .flat_map(|member| &member.earlier_personas.0);
-        self.persona_of(account) == Some(persona)
-            || earlier.any(|earlier| earlier.id == Some(persona))
+    /// When this person first chose the persona here. `None` unless they have it, or had it while something was said.
+    pub fn played_since(&self, account: Uuid, persona: Uuid) -> Option<DateTime<Utc>> {
+        let mut since = self.created_at;
+        for earlier in &self.person(account)?.earlier_personas.0 {
+            if earlier.id == Some(persona) {
+                return Some(since);
+            }
+            since = earlier.until + TimeDelta::microseconds(1);
+        }
+        (self.persona_of(account) == Some(persona)).then_some(since)
     }
 
     /// Who the person in this seat was at that time, if they are somebody else now.
