@@ -62,6 +62,7 @@ pub mod trace;
 pub mod transcript;
 pub mod travel;
 mod utterance;
+pub mod withheld;
 pub mod words;
 pub mod world;
 

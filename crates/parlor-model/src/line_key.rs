@@ -16,10 +16,12 @@ impl LineKey {
         Self(Uuid::from_u128(id.0.as_u128() ^ time))
     }
 
-    /// A key that identifies a line only for as long as its text is unchanged.
+    /// A key that identifies a line only for as long as its text is unchanged, and until it is restored.
     pub fn of_wording(line: &RoomLine) -> Self {
-        let key = Self::of(line.id, line.at);
-        Self(Uuid::new_v5(&key.0, line.text.as_bytes()))
+        let key = Uuid::new_v5(&Self::of(line.id, line.at).0, line.text.as_bytes());
+        Self(Uuid::from_u128(
+            key.as_u128() ^ u128::from(line.changes.restorations),
+        ))
     }
 
     /// Like [`Self::of_wording`], for a mark that applies only to recall.

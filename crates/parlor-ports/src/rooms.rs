@@ -14,6 +14,7 @@ use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     NamedRoomLine, Room, RoomCharacter, RoomLine, SeatNumber, TalkChange, TalkSetup,
 };
+use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, MessageId, Name, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -159,6 +160,14 @@ pub trait RoomApi: Send + Sync {
         taken_back: TakenBack,
         said_in: Option<&Room>,
     ) -> Result<(), RoomError>;
+
+    /// For each of these lines of a chat or a room, why it is left out of the prompts for `reader`, if it is.
+    async fn withheld_reasons(
+        &self,
+        talk: &Room,
+        reader: Uuid,
+        lines: &[NamedRoomLine],
+    ) -> Result<Vec<Option<WithheldReason>>, RoomError>;
 
     /// Atomically turns one of the owner's chats into a room with the same id and gives `newcomer` a seat in it. An
     /// answer that is still pending in the chat is said in the room. The caller must deal with the chat's connections.

@@ -4,6 +4,7 @@ use crate::{TalkError, TalkResult, Talks};
 use parlor_engine::rooms::{GOSSIP_LINES_MAX, RoomRules};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
+use parlor_model::withheld::WithheldReason;
 use parlor_model::{Character, ConversationId, MessageId, Name, Session, World};
 use parlor_ports::PortResult;
 use parlor_ports::chat::ChatError;
@@ -186,6 +187,19 @@ impl Talks {
             }
         };
         Ok(talk.name_all(lines))
+    }
+
+    /// For each of these lines, why it is left out of the prompts for `reader`, if it is.
+    pub async fn withheld_reasons(
+        &self,
+        talk: &StoredTalk,
+        reader: Uuid,
+        lines: &[NamedRoomLine],
+    ) -> TalkResult<Vec<Option<WithheldReason>>> {
+        match &self.rooms {
+            Some(rooms) => Ok(rooms.withheld_reasons(&talk.room, reader, lines).await?),
+            None => Ok(vec![None; lines.len()]),
+        }
     }
 
     /// A page of all of a talk's lines, whoever heard them. A chat that has just become a room is read there.

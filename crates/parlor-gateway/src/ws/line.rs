@@ -8,6 +8,7 @@ use crate::ws::action::ActionShape;
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::room::{NamedRoomLine, Room, RoomLine, SeatNumber};
 use parlor_model::shown_help::ShownHelp;
+use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, Name, SpeakerRole};
 use parlor_ports::worlds::Worlds;
 use serde::Serialize;
@@ -100,6 +101,11 @@ line_shape! {
         /// The name that you had when you said it, if you have changed your persona since.
         #[serde(skip_serializing_if = "Option::is_none")]
         from: [Option<String>],
+        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
+        /// With the first two, it can be restored. Frames and exports don't have this field.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        withheld: [Option<WithheldReason>],
     }
 }
 
@@ -136,6 +142,11 @@ line_shape! {
         /// In the list of gossip: the line of yours that it goes back to.
         #[serde(skip_serializing_if = "Option::is_none")]
         origin: [Option<Uuid>],
+        /// Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
+        /// With the first two, it can be restored. Frames and exports don't have this field.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        #[schema(value_type = Option<String>)]
+        withheld: [Option<WithheldReason>],
     }
 }
 
@@ -169,6 +180,7 @@ pub(crate) struct ShownLine {
     pub(crate) help: Option<String>,
     /// True if its speaker has changed their persona since.
     pub(crate) has_earlier_name: bool,
+    pub(crate) withheld: Option<WithheldReason>,
 }
 
 impl From<NamedRoomLine> for ShownLine {
@@ -177,6 +189,7 @@ impl From<NamedRoomLine> for ShownLine {
             named,
             help: None,
             has_earlier_name: false,
+            withheld: None,
         }
     }
 }
@@ -201,6 +214,7 @@ pub(crate) fn with_help<'a, Lines: IntoIterator<Item = NamedRoomLine>>(
             named,
             help,
             has_earlier_name,
+            withheld: None,
         }
     })
 }
@@ -209,12 +223,28 @@ impl From<ShownLine> for LineShape {
     fn from(shown: ShownLine) -> Self {
         let line = &shown.named.line;
         let from = shown.has_earlier_name.then(|| shown.named.from.to_string());
-        Self::new(line, (line.fallback, line.said_at(), shown.help, from))
+        Self::new(
+            line,
+            (
+                line.fallback,
+                line.said_at(),
+                shown.help,
+                from,
+                shown.withheld,
+            ),
+        )
     }
 }
 
 impl From<ShownLine> for RoomLineShape {
-    fn from(ShownLine { named, help, .. }: ShownLine) -> Self {
+    fn from(
+        ShownLine {
+            named,
+            help,
+            withheld,
+            ..
+        }: ShownLine,
+    ) -> Self {
         let NamedRoomLine {
             line,
             from,
@@ -233,6 +263,7 @@ impl From<ShownLine> for RoomLineShape {
             help,
             passes_on,
             None,
+            withheld,
         );
         Self::new(&line, own)
     }

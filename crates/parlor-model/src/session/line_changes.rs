@@ -33,6 +33,9 @@ pub struct LineChanges {
     /// For an imported line: when it was said. The line's own time is that of the import.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub first_said_at: Option<DateTime<Utc>>,
+    /// How often it was restored to the prompts after it had been withheld.
+    #[serde(skip_serializing_if = "super::is_zero")]
+    pub restorations: u32,
 }
 
 impl LineChanges {
@@ -84,7 +87,10 @@ impl LineChanges {
                     .retain(|mark| !matches!(mark, PlotMark::Telling(_)));
             }
             LineEdit::Delete => self.plot.0.retain(|mark| *mark == PlotMark::Narration),
-            LineEdit::Extend(_) | LineEdit::Choose(_) | LineEdit::FalseAlarm => {}
+            LineEdit::Extend(_)
+            | LineEdit::Choose(_)
+            | LineEdit::FalseAlarm
+            | LineEdit::Restore => {}
         }
     }
 
@@ -102,6 +108,7 @@ impl LineChanges {
             && !self.false_alarm
             && self.cut_off.is_empty()
             && self.first_said_at.is_none()
+            && self.restorations == 0
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
@@ -126,6 +133,10 @@ impl LineChanges {
             LineEdit::FalseAlarm => {
                 *fallback = was_fallback;
                 self.false_alarm = true;
+            }
+            LineEdit::Restore => {
+                *fallback = was_fallback;
+                self.restorations += 1;
             }
             LineEdit::Replace(new) => {
                 text.clone_from(new);
@@ -194,6 +205,8 @@ pub enum LineEdit {
     Delete,
     /// Leaves the text as it is, and removes the line's mark of care.
     FalseAlarm,
+    /// Leaves the text as it is, and returns a withheld line to the prompts.
+    Restore,
 }
 
 impl LineEdit {

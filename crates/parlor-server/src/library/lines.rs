@@ -31,6 +31,9 @@ pub struct ParlorLine {
     pub is_fallback: bool,
     /// True if the text was cut off at the length limit.
     pub is_truncated: bool,
+    /// True if the characters' prompts leave it out, for example because it repeats words that were taken back. Only
+    /// [`TalkHandle::lines`](super::TalkHandle::lines) sets this.
+    pub is_withheld: bool,
     /// What the character does with it.
     pub actions: Vec<CharacterAction>,
     /// The ids of the actions of its earlier versions. If you have carried one out, undo it.
@@ -105,6 +108,7 @@ impl SeatView {
             is_deleted: line.changes.deleted,
             is_fallback: line.fallback,
             is_truncated: line.changes.is_cut_off(),
+            is_withheld: false,
             actions: actions.collect(),
             withdrawn_actions: withdrawn.iter().map(|action| action.id.0).collect(),
             help: help.map(|help| help.text),

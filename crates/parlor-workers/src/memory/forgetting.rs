@@ -4,7 +4,9 @@
 
 use chrono::{DateTime, Utc};
 use foldhash::{HashMap, HashSet};
+use parlor_model::plot::Playthrough;
 use parlor_model::room::RoomLine;
+use parlor_model::withheld::WithheldReason;
 use parlor_model::{LineKey, LineOrigin, Slug};
 use parlor_ports::PortResult;
 use parlor_ports::notebook::NotebookMark;
@@ -67,6 +69,26 @@ impl Forgetting {
     /// removed from the notebook or is a withheld answer.
     pub(crate) fn hides(&self, line: &RoomLine) -> bool {
         self.is_removed(line) || self.is_withheld(line, LineKey::of_wording)
+    }
+
+    /// Why a line is left out of its own talk's history in answers to `asker`, whose playthrough this is. The prompt and
+    /// the marks on the screen both follow from this.
+    pub(crate) fn withholds(
+        &self,
+        line: &RoomLine,
+        asker: Option<Uuid>,
+        playthrough: &Playthrough,
+    ) -> Option<WithheldReason> {
+        if playthrough.has_abandoned(line.at) {
+            Some(WithheldReason::Rewound)
+        } else if line.account != asker && self.covers(line) {
+            // A person who has had everything forgotten still has their own lines in a talk that they continue.
+            Some(WithheldReason::Forgotten)
+        } else if self.is_removed(line) {
+            Some(WithheldReason::Removed)
+        } else {
+            self.hides(line).then_some(WithheldReason::TakenBack)
+        }
     }
 
     /// Like [`Self::hides`], and also true for an answer that drew on a talk that was deleted.

@@ -19,11 +19,13 @@ mod reach;
 mod search;
 mod summary;
 mod trace;
+mod withheld_lines;
 mod withholding;
 mod written;
 
 pub(crate) use self::forgetting::Forgetting;
 pub(crate) use self::trace::AnswerTrace;
+pub(crate) use self::withheld_lines::{return_to_notebooks, withheld_reasons};
 pub(crate) use self::withholding::{withhold, withhold_for_line};
 
 use self::choice::{LinesInSight, MemoryChoice};

@@ -2,7 +2,7 @@
 
 use super::local::LocalRoom;
 use super::{RoomHost, RoomService, full, impossible, rules};
-use crate::memory::withhold;
+use crate::memory::{withheld_reasons, withhold};
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::prompt_view::PromptViewer;
@@ -18,6 +18,7 @@ use parlor_model::room::{
     SeatNumber,
 };
 use parlor_model::session::title_of;
+use parlor_model::withheld::WithheldReason;
 use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::memories::Acquaintance;
@@ -125,6 +126,15 @@ impl RoomApi for RoomService {
         said_in: Option<&Room>,
     ) -> Result<(), RoomError> {
         Ok(withhold(&self.0.runner, of, taken_back, said_in).await?)
+    }
+
+    async fn withheld_reasons(
+        &self,
+        talk: &Room,
+        reader: Uuid,
+        lines: &[NamedRoomLine],
+    ) -> Result<Vec<Option<WithheldReason>>, RoomError> {
+        Ok(withheld_reasons(&self.0.runner, talk, reader, lines).await?)
     }
 
     async fn make_of_chat(

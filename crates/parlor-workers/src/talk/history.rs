@@ -145,11 +145,7 @@ impl WitnessedLines {
             runner.facts.playthrough(world, asker, store),
         )?;
 
-        // A person who has had everything forgotten still has their own lines in a talk that they continue.
-        lines.retain(|line| {
-            !forgetting.hides(line) && (line.account == asker || !forgetting.covers(line))
-        });
-        lines.retain(|line| !playthrough.has_abandoned(line.at));
+        lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
         lines.extend(last);
         Ok(TalkHistory {
             lines,

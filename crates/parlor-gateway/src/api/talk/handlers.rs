@@ -18,11 +18,12 @@ use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
 use crate::ws::client_frame::typed;
-use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, with_help};
+use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
 use axum::Json;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
+use parlor_model::room::NamedRoomLine;
 use parlor_model::{LineEdit, MessageId};
 use parlor_ports::rooms::LastLine;
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
@@ -90,6 +91,20 @@ pub(crate) async fn lines(
     lines_json(&door, &talk, person.account.0, query.page()?).await
 }
 
+/// Lines with the help and the marks that this reader sees beside them.
+async fn shown_to(
+    door: &TalkDoor,
+    talk: &StoredTalk,
+    reader: Uuid,
+    lines: Vec<NamedRoomLine>,
+) -> Result<Vec<ShownLine>, Problem> {
+    let reasons = door.talks.withheld_reasons(talk, reader, &lines).await?;
+    Ok(with_help(&door.talks.worlds, &talk.room, reader, lines)
+        .zip(reasons)
+        .map(|(line, withheld)| ShownLine { withheld, ..line })
+        .collect())
+}
+
 /// A page of what `reader` has said and heard in a talk.
 pub(crate) async fn lines_json(
     door: &TalkDoor,
@@ -101,7 +116,7 @@ pub(crate) async fn lines_json(
     let is_full = lines.len() == page.limit as usize;
     let next_after = lines.last().filter(|_| is_full).map(|last| last.line.order);
 
-    let lines = with_help(&door.talks.worlds, &talk.room, reader, lines);
+    let lines = shown_to(door, talk, reader, lines).await?.into_iter();
     Ok(match talk.form() {
         TalkForm::Chat => {
             let items = lines.map(LineShape::from).collect();
@@ -194,7 +209,7 @@ pub(crate) async fn change_line(
 
     let reader = person.account.0;
     let talk = door.talks.find(reader, talk.id.into()).await?;
-    let shown = with_help(&door.talks.worlds, &talk.room, reader, [line]).next();
+    let shown = shown_to(&door, &talk, reader, vec![line]).await?.pop();
     let shown = shown.ok_or_else(Problem::internal)?;
     Ok(match form {
         TalkForm::Chat => Json(LineShape::from(shown)).into_response(),

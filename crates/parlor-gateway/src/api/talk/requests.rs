@@ -32,7 +32,7 @@ pub(crate) struct SaidRoomLine {
     pub(crate) stream: Option<bool>,
 }
 
-/// A change to a line: give exactly one of the two fields.
+/// A change to a line: give exactly one of the fields.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"content": "Is the sky clear tomorrow?"}))]
 pub(crate) struct LineChange {
@@ -40,16 +40,21 @@ pub(crate) struct LineChange {
     content: Option<String>,
     /// The version to choose, counted from 0.
     version: Option<usize>,
+    /// True: return a line that is `withheld` to the characters' prompts.
+    restore: Option<bool>,
 }
 
 impl LineChange {
     pub(crate) fn edit(self, text_bytes_max: usize) -> Result<LineEdit, Problem> {
-        match (self.content, self.version) {
-            (Some(content), None) => Ok(LineEdit::Replace(checked(content, text_bytes_max)?)),
-            (None, Some(version)) => Ok(LineEdit::Choose(version)),
+        match (self.content, self.version, self.restore.unwrap_or_default()) {
+            (Some(content), None, false) => {
+                Ok(LineEdit::Replace(checked(content, text_bytes_max)?))
+            }
+            (None, None, true) => Ok(LineEdit::Restore),
+            (None, Some(version), false) => Ok(LineEdit::Choose(version)),
             _ => Err(Problem::refused(
                 "invalid_content",
-                "give either 'content' or 'version'",
+                "give either 'content' or 'version', or set 'restore' to true",
             )),
         }
     }

@@ -140,7 +140,16 @@ impl TalkHandle {
             if lines.is_empty() {
                 return Ok(all);
             }
-            all.extend(lines.iter().map(|line| reader.show(line)));
+
+            let reasons = parts
+                .talks
+                .withheld_reasons(&talk, visitor.account, &lines)
+                .await
+                .map_err(ParlorError::of)?;
+            all.extend(lines.iter().zip(reasons).map(|(line, reason)| ParlorLine {
+                is_withheld: reason.is_some(),
+                ..reader.show(line)
+            }));
         }
     }
 
@@ -217,6 +226,12 @@ impl TalkHandle {
     /// Permanently deletes the text of such a line, also from the characters' memory.
     pub async fn delete_line(&self, line: Uuid) -> Result<(), ParlorError> {
         self.command(TalkCommand::Edit(MessageId(line), LineEdit::Delete))
+            .await
+    }
+
+    /// Returns a line that is [withheld](ParlorLine::is_withheld) to the characters' prompts.
+    pub async fn restore_line(&self, line: Uuid) -> Result<(), ParlorError> {
+        self.command(TalkCommand::Edit(MessageId(line), LineEdit::Restore))
             .await
     }
 

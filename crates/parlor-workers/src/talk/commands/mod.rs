@@ -12,7 +12,7 @@ pub(crate) use tables::{FurtherLine, TalkTables};
 
 use super::quota::LineQuota;
 use super::{guests, help, stretch, typed};
-use crate::memory::withhold_for_line;
+use crate::memory::{return_to_notebooks, withhold_for_line};
 use crate::step::StepRunner;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::{ChatTask, LineEdit, MessageId, SessionLine, SpeakerRole};
@@ -159,7 +159,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Ok(TalkOutcome::GoingOn(last))
     }
 
-    /// Replaces a line's words, chooses one of its versions, or deletes it.
+    /// Replaces a line's words, chooses one of its versions, restores it, or deletes it.
     async fn edit(&self, id: MessageId, edit: &LineEdit) -> Outcome {
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
@@ -175,7 +175,12 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
                 let why = "the line has no such version: they count from 0";
                 return Err(ChatError::Impossible(why).into());
             }
-            line.care = stretch::mark_changed(self.runner, &talk, &line, &edit).await?;
+            if edit == LineEdit::Restore {
+                return_to_notebooks(&**self.runner.store(), &talk, self.visitor.account, &line)
+                    .await?;
+            } else {
+                line.care = stretch::mark_changed(self.runner, &talk, &line, &edit).await?;
+            }
 
             // This comes first, since the words can't be found again if the process dies after the edit.
             let after_edit = line.edited(&edit).filter(|_| edit.takes_back());

@@ -1,0 +1,16 @@
+//! Why a line that people can read is left out of the characters' prompts.
+
+use serde::Serialize;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum WithheldReason {
+    /// It is an answer that drew on words which were taken back. Whoever may edit it can restore it.
+    TakenBack,
+    /// The reader has removed or corrected it in their notebook, and can restore it.
+    Removed,
+    /// Another person has had the character forget it.
+    Forgotten,
+    /// The reader has loaded a save from before it was said.
+    Rewound,
+}
