@@ -26,7 +26,8 @@ pub(crate) struct TurnContext<'a> {
 
 /// The lines of its own talk that a character answers from. None is deleted.
 pub(crate) struct TalkHistory {
-    /// The latest lines, oldest first, and then the one to answer or continue.
+    /// The latest lines, oldest first, and then the one to answer or continue. For a model, that one is put back into its
+    /// place once the rules that look at the last line have been applied.
     pub(crate) lines: Vec<RoomLine>,
     /// The id of the line that is being written.
     pub(crate) answer: MessageId,
@@ -53,6 +54,13 @@ impl TurnContext<'_> {
     /// The account of the person in a seat.
     pub(crate) fn account_at(&self, seat: SeatNumber) -> Option<Uuid> {
         self.room.member(seat)?.account
+    }
+
+    /// The name of the talk's owner.
+    pub(crate) fn player(&self) -> Option<Name> {
+        self.room
+            .person(self.room.owner)
+            .map(|owner| owner.name.clone())
     }
 
     /// The accounts of the people who will hear it.

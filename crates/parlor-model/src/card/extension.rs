@@ -56,6 +56,8 @@ impl Visibility {
 
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ParlorExtension {
+    /// Who the character is, for visitors and for the others in a room; may be empty.
+    pub about: String,
     /// Big Five traits, each 0..=1.
     pub traits: BTreeMap<String, f64>,
     pub likes: Vec<String>,
@@ -101,6 +103,7 @@ impl Card {
         traits.retain(|name, value| TRAITS.contains(&name.as_str()) && (0.0..=1.0).contains(value));
         let dialect = own.text("dialect");
         ParlorExtension {
+            about: own.text("about"),
             traits,
             likes: own.texts("likes", ENTRIES_MAX),
             catchphrases: own.texts("catchphrases", ENTRIES_MAX),

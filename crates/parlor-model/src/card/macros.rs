@@ -76,8 +76,10 @@ const FILLED_BYTES_MAX: usize = 4 * TEXT_BYTES_MAX;
 pub struct MacroValues {
     /// `{{char}}`
     pub me: String,
-    /// `{{user}}`: whom the character speaks to.
+    /// `{{user}}`: the owner of a talk, or else whom the character speaks to.
     pub other: String,
+    /// `{{group}}`: the characters of a room. If it is empty, the macro gives the speaker's name.
+    pub group: String,
     /// `{{persona}}`: how that person describes themselves.
     pub persona: String,
     /// Dice of the line: `{{random:..}}` and `{{roll:..}}`.
@@ -256,6 +258,9 @@ impl<'a> Filler<'a> {
         };
 
         match (name.as_str(), argument) {
+            ("group" | "charifnotgroup", None) if !filling.group.is_empty() => {
+                self.push(&filling.group)
+            }
             ("char" | "bot" | "charifnotgroup" | "group" | "agentname", None) => {
                 self.push(&filling.me);
             }

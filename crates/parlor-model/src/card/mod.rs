@@ -235,6 +235,7 @@ impl Card {
             me: self.fields.nickname.clone().unwrap_or_else(|| self.name()),
             other: "the other".to_owned(),
             persona: String::new(),
+            group: String::new(),
             dice,
             lasting: dice,
             at: None,

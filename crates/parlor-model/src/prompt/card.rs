@@ -9,6 +9,7 @@ impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
     pub fn of(prompt: &Prompt) -> Self {
         let to = match &prompt.purpose {
+            _ if prompt.player.is_some() => prompt.player.as_slice(),
             // An aside is addressed to nobody, but it is about those present.
             Purpose::Aside => &prompt.present,
             _ => &prompt.to,
@@ -19,9 +20,16 @@ impl MacroValues {
             Some(chat) => prompt.at.and_then(|now| chat.calendar.today().time_at(now)),
         };
         // It is folded into one line, so that none of it can begin a line of the card's text.
-        let persona = prompt.addressed_persona().into_iter();
+        let persona = prompt.player_persona().into_iter();
         let persona = persona.flat_map(|persona| persona.description.split_whitespace());
+
+        let company = prompt.chat.iter().flat_map(|chat| &chat.company);
+        let mut group: Vec<_> = company.map(|other| other.name.as_str()).collect();
+        if !group.is_empty() {
+            group.insert(0, &prompt.speaker.name);
+        }
         Self {
+            group: group.join(", "),
             at,
             persona: Vec::from_iter(persona).join(" "),
             ..Self::new(&prompt.speaker, to, conversation, prompt.dice)

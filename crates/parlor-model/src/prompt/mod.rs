@@ -91,7 +91,7 @@ pub struct HearingMark {
     pub is_secret: bool,
 }
 
-/// A person's description of who they are in this talk.
+/// A description of somebody in a talk.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PromptPersona {
     /// Their name in the talk.
@@ -116,6 +116,10 @@ pub struct ChatPrompt {
     pub authors_note: String,
     /// The personas of the people who will hear the line.
     pub personas: Vec<PromptPersona>,
+    /// The other characters at the table, each with what everybody knows of them.
+    pub company: Vec<PromptPersona>,
+    /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
+    pub answered: Option<usize>,
     pub memories: PromptMemories,
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
@@ -137,6 +141,8 @@ pub struct Prompt {
     pub speaker: Arc<Character>,
     /// To whom (display names). Empty for an aside.
     pub to: Vec<Name>,
+    /// In a talk with people: its owner, whom a card's `{{user}}` means whoever is addressed.
+    pub player: Option<Name>,
     /// Who else takes part in the conversation (display names).
     pub present: Vec<Name>,
     /// Further names under which no text may pretend to speak. The speaker is not told them.
@@ -186,6 +192,7 @@ impl Prompt {
             conversation: None,
             speaker,
             to: Vec::new(),
+            player: None,
             present: Vec::new(),
             guarded_names: Vec::new(),
             topic: None,
@@ -226,10 +233,10 @@ impl Prompt {
         heard.next().is_some_and(is_short) && heard.next().is_none()
     }
 
-    /// The persona of the person who is addressed, if they have one here.
-    pub fn addressed_persona(&self) -> Option<&PromptPersona> {
+    /// The persona of [`Self::player`], if they have one here and are listening.
+    fn player_persona(&self) -> Option<&PromptPersona> {
         let mut personas = self.chat.as_ref()?.personas.iter();
-        personas.find(|persona| self.to.contains(&persona.name))
+        personas.find(|persona| self.player.as_ref() == Some(&persona.name))
     }
 
     /// What a program has sent along with the lines, if the request comes from one.
@@ -283,8 +290,11 @@ impl Prompt {
         self.plot.as_ref()?.event.as_deref()
     }
 
-    /// The line to answer or to comment on: the latest one remembered.
+    /// The line to answer or to comment on, which is usually the latest one remembered.
     pub fn heard(&self) -> Option<&PromptLine> {
-        self.memory.last()
+        match self.chat.as_ref().and_then(|chat| chat.answered) {
+            Some(index) => self.memory.get(index),
+            None => self.memory.last(),
+        }
     }
 }

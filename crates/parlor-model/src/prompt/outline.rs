@@ -8,6 +8,8 @@ pub enum PromptPartKind {
     Character,
     /// People's descriptions of themselves.
     Personas,
+    /// What everybody knows of the other characters in a room.
+    Company,
     Scenario,
     Examples,
     /// The summary and the recalled lines of talks with people.
@@ -31,6 +33,7 @@ impl PromptPartKind {
             Self::Instructions => "Instructions",
             Self::Character => "Character",
             Self::Personas => "Persona",
+            Self::Company => "The other characters",
             Self::Scenario => "Scenario",
             Self::Examples => "Example dialogue",
             Self::Memories => "Memories",

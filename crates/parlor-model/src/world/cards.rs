@@ -14,6 +14,7 @@ impl Card {
         let own = self.own();
         Character {
             persona: self.persona(),
+            about: own.about,
             style: self.style(),
             origin: Origin::Catalogue,
             owner: own.owner,
@@ -68,6 +69,7 @@ impl MacroValues {
                 to.join(", ")
             },
             persona: String::new(),
+            group: String::new(),
             dice,
             lasting: conversation.map_or(dice, |id| dice.about(id)),
             at: None,

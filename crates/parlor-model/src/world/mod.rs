@@ -8,6 +8,7 @@ pub mod check;
 pub mod file;
 mod greeting;
 mod index;
+mod introduction;
 mod llm;
 mod newcomers;
 mod place;

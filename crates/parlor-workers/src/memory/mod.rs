@@ -290,11 +290,13 @@ impl TalkMemory {
     }
 }
 
-/// Returns the reason for a check-in, or else the last consecutive lines of another speaker.
+/// Returns the reason for a check-in, or else the last consecutive lines of another speaker, up to the one to answer.
 fn said_last(context: &TurnContext<'_>, lines: &[RoomLine]) -> String {
     if let ChatTask::CheckIn(reason) = &context.turn.task {
         return reason.clone();
     }
+    let cause = lines.iter().rposition(|line| line.id == context.turn.cause);
+    let lines = cause.map_or(lines, |cause| &lines[..=cause]);
     let runs = lines.chunk_by(|one, next| one.seat == next.seat);
     let mut heard = runs.filter(|run| run[0].seat != context.turn.speaker);
     let texts = heard.next_back().into_iter().flatten();

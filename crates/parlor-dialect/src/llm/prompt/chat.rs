@@ -233,7 +233,12 @@ impl<'a> ChatLayout<'a> {
         let reminder = estimate(&self.reminder());
         let note = self.authors_note().map_or(0, |note| estimate(&note));
         let lore = by_keys.min(budget.tokens) + always;
-        NOTE_TOKENS + reminder + note + self.memory_tokens + lore + self.plot_tokens()
+        let cue = if self.is_group {
+            note::GROUP_CUE_TOKENS
+        } else {
+            0
+        };
+        NOTE_TOKENS + cue + reminder + note + self.memory_tokens + lore + self.plot_tokens()
     }
 
     /// How many of the oldest lines don't fit.
@@ -270,6 +275,7 @@ impl<'a> ChatLayout<'a> {
             (PromptPartKind::Instructions, self.instruction()),
             (PromptPartKind::Character, character.join("\n")),
             (PromptPartKind::Personas, self.personas().0),
+            (PromptPartKind::Company, self.company()),
             (PromptPartKind::Scenario, scene.join("\n")),
         ];
 
@@ -286,7 +292,9 @@ impl<'a> ChatLayout<'a> {
         let prompt = self.prompt;
         let parts = self.standing_parts().into_iter().map(|(_, text)| text);
         let text = Vec::from_iter(parts.filter(|text| !text.is_empty())).join("\n\n");
-        if prompt.to == [NAMELESS] && text.contains(NAMELESS) {
+        if (prompt.to == [NAMELESS] || prompt.player.as_deref() == Some(NAMELESS))
+            && text.contains(NAMELESS)
+        {
             return format!(
                 "{text}\n\n\"{NAMELESS}\" stands for the person's name: never call them that."
             );
@@ -298,19 +306,22 @@ impl<'a> ChatLayout<'a> {
     fn instruction(&self) -> String {
         let prompt = self.prompt;
         let me = &self.me;
-        let mut text = if prompt.to == [NAMELESS] {
+        let others = prompt
+            .present
+            .iter()
+            .filter(|name| **name != prompt.speaker.name);
+        let others: Vec<_> = others.map(|name| data::name(name)).collect();
+        // Whom a line in a room addresses changes from turn to turn, so that is said in the note.
+        let mut text = if others.len() > 1 {
+            format!(
+                "You are {me}. You are with {}, who speak and act for themselves.",
+                words::list(&others)
+            )
+        } else if prompt.to == [NAMELESS] {
             format!("You are {me}. You talk to somebody who has not told you their name.")
         } else {
             format!("You are {me}. You talk to {}.", self.whom())
         };
-
-        let others = prompt.present.iter();
-        let others =
-            others.filter(|name| **name != prompt.speaker.name && !prompt.to.contains(name));
-        let others: Vec<_> = others.map(|name| data::name(name)).collect();
-        if !others.is_empty() {
-            text = format!("{text} Also there: {}.", words::list(&others));
-        }
 
         let own = format!("Write {me}'s next reply, in the language of the chat.");
         let card = prompt.speaker.card.as_ref();

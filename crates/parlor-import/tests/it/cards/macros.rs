@@ -8,6 +8,7 @@ use uuid::Uuid;
 fn filling(event: u128) -> MacroValues {
     let dice = Dice::new(7, Uuid::from_u128(event));
     MacroValues {
+        group: String::new(),
         me: "Marla".into(),
         other: "{{roll:6}} & {{char}}".into(),
         persona: String::new(),

@@ -78,12 +78,12 @@ impl Answerer {
         let greeting = history.is_whole.then(|| context.room.greeting(&world));
         let greeting = greeting.flatten();
         let talk = context.heard_talk(greeting.as_ref(), &history);
-        let greetings = usize::from(greeting.is_some());
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.prompt(&world, &talk, dice).await?;
-        context.complete(&mut prompt, &history.lines, greetings);
+        context.complete(&mut prompt, &history.lines);
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
+            prompt.chat.get_or_insert_default().company = context.company(&runtime, dice);
         }
         let chat = prompt.chat.get_or_insert_default();
         chat.calendar.changes.clone_from(&history.playthrough.dates);
@@ -127,6 +127,7 @@ impl Answerer {
         };
 
         let prompt = &mut prepared.prompt;
+        context.restore_order(prompt, &mut history.lines);
         prompt.guarded_names = context.guarded_names(&world);
         let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self

@@ -1,11 +1,14 @@
 //! What a stored talk adds to the prompt of a turn.
 
 use super::heard::{AudibleLine, HeardTalk};
-use crate::turn::{TalkHistory, TurnContext};
+use crate::step::WorldRuntime;
+use crate::turn::{TalkHistory, TurnContext, character_at};
 use parlor_engine::rooms::RoomRules;
+use parlor_model::card::MacroValues;
 use parlor_model::care::CareLevel;
+use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::{ChatTask, Prompt, Purpose, SpeakerRole};
+use parlor_model::{ChatTask, Dice, Prompt, Purpose, SpeakerRole};
 
 impl TurnContext<'_> {
     /// The greeting comes before the first line, since people see it there and answer it.
@@ -50,10 +53,11 @@ impl TurnContext<'_> {
         }
     }
 
-    /// Adds what only a stored talk has. In the prompt, `greetings` lines come before `lines`.
-    pub(super) fn complete(&self, prompt: &mut Prompt, lines: &[RoomLine], greetings: usize) {
+    /// Adds what only a stored talk has.
+    pub(super) fn complete(&self, prompt: &mut Prompt, lines: &[RoomLine]) {
         let state = &self.room.state;
         prompt.payer = self.account_at(self.turn.asker);
+        prompt.player = self.player();
         prompt.topic = state.topic.clone();
         prompt.place = state.place.clone();
         prompt.note = state.place.as_ref().map(|at| format!("The place: {at}."));
@@ -69,6 +73,50 @@ impl TurnContext<'_> {
         if let Some((note, _)) = self.room.note_for(&self.audience) {
             note.clone_into(&mut chat.authors_note);
         }
+        self.mark_lines(prompt, lines);
+    }
+
+    /// Moves the line to answer, which is the last of `lines` and of the prompt, back to where it was said.
+    pub(super) fn restore_order(&self, prompt: &mut Prompt, lines: &mut [RoomLine]) {
+        let Some((answered, others)) = lines.split_last() else {
+            return;
+        };
+        let place = others.partition_point(|line| line.order < answered.order);
+        if place == others.len() {
+            return;
+        }
+
+        let index = prompt.memory.len() - lines.len() + place;
+        lines[place..].rotate_right(1);
+        prompt.memory[index..].rotate_right(1);
+        prompt.chat.get_or_insert_default().answered = Some(index);
+        self.mark_lines(prompt, lines);
+    }
+
+    /// The other characters at the table.
+    pub(super) fn company(&self, runtime: &WorldRuntime, dice: Dice) -> Vec<PromptPersona> {
+        let player = self.player();
+        self.room
+            .present()
+            .filter(|member| member.seat != self.turn.speaker)
+            .filter_map(|member| character_at(runtime, self.room, member))
+            .map(|other| {
+                let macros =
+                    MacroValues::new(&other, player.as_slice(), Some(self.room.id.0), dice);
+                PromptPersona {
+                    name: other.name.clone(),
+                    description: runtime.engine.world().introduction_of(&other, &macros),
+                }
+            })
+            .collect()
+    }
+
+    /// Records what the prompt needs to know about each of `lines`, with which it ends.
+    fn mark_lines(&self, prompt: &mut Prompt, lines: &[RoomLine]) {
+        let greetings = prompt.memory.len() - lines.len();
+        let chat = prompt.chat.get_or_insert_default();
+        chat.stand_ins.clear();
+        chat.marks.clear();
 
         for (place, line) in (greetings..).zip(lines) {
             let is_own = line.seat == self.turn.speaker;

@@ -167,7 +167,7 @@ impl PromptViewer<'_> {
         let reader = HistoryReader::of(runtime, &context.me, room.members.len() - 1).await;
         let span = HistorySpan::through(order - 1, runtime.engine.world(), reader);
 
-        let lines = if room.is_chat() {
+        let lines: Vec<_> = if room.is_chat() {
             let lines = store
                 .session_lines(room.id, span.after, span.lines())
                 .await?;
@@ -176,10 +176,23 @@ impl PromptViewer<'_> {
         } else {
             store.heard_lines(&filter_of(context, span)).await?
         };
+        let since_own = lines
+            .iter()
+            .rev()
+            .take_while(|line| line.seat != context.turn.speaker);
+        let last = since_own
+            .filter(|line| line.seat == context.turn.to)
+            .find(|line| {
+                context.is_own_memory(line)
+                    && context
+                        .audience
+                        .iter()
+                        .all(|seat| line.audience.contains(seat))
+            });
         let witnessed = WitnessedLines {
+            last: last.filter(|_| !room.is_chat()).cloned(),
             span,
             lines,
-            last: None,
             answer: context.turn.id,
         };
         Ok(witnessed.history(self.runner, runtime, context).await?)

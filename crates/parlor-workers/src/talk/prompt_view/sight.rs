@@ -36,6 +36,7 @@ impl PromptSight<'_> {
             Kind::Lore => self.card().and(self.conversation()),
             Kind::Conversation | Kind::Situation => self.conversation(),
             Kind::Personas => self.personas(),
+            Kind::Company => Ok(()),
             Kind::Memories => self.memories(),
             Kind::AuthorsNote => only_if(
                 self.room.owner == self.account,

@@ -113,6 +113,7 @@ impl TurnWriter<'_> {
             at: Some(turn.due_at),
             payer: context.account_at(turn.asker),
             to: vec![room.name_of(turn.to)],
+            player: context.player(),
             is_gossip_about_person: true,
             ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
         };

@@ -3,7 +3,7 @@
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::prompt::{crisis, data, facts, words};
-use crate::llm::tokens::estimate;
+use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
@@ -15,6 +15,9 @@ use parlor_model::{ChatTask, PromptLine};
 const FACTS_SHARE: usize = 5;
 /// The room for facts grows in steps of this many tokens, so that the start of the history rarely moves.
 const FACTS_STEP: usize = 256;
+/// How much is quoted of a line to answer that is not the last one, and the room that the whole instruction takes.
+const ANSWERED_TOKENS_MAX: usize = 30;
+pub(super) const GROUP_CUE_TOKENS: usize = 80;
 
 impl ChatLayout<'_> {
     fn facts(&self) -> Vec<String> {
@@ -105,7 +108,19 @@ impl ChatLayout<'_> {
         ))
     }
 
-    /// The instruction that asks for a line when the person has not just spoken.
+    /// Says which line to answer, when others have been said since.
+    fn cue_for_earlier_line(&self) -> Option<String> {
+        let line = self.prompt.heard()?;
+        let words = data::quoted(&line.text, &self.names);
+        let start = head(&words, ANSWERED_TOKENS_MAX);
+        let more = if start.len() < words.len() { "…" } else { "" };
+        Some(format!(
+            "It is your turn to answer {}, who said \"{start}{more}\" You have also heard the lines since then: don't repeat them.",
+            data::name(&line.from)
+        ))
+    }
+
+    /// Says what to answer, unless that is simply the last line of the only other speaker.
     fn cue(&self) -> Option<String> {
         let whom = self.whom();
         if let Some(event) = self.prompt.event() {
@@ -130,9 +145,9 @@ impl ChatLayout<'_> {
                 "Go on with your last reply from where it stopped. Repeat none of it.".to_owned(),
             ),
             ChatTask::Answer if last.is_none() => Some("You begin.".to_owned()),
-            ChatTask::Answer => last
-                .filter(|line| line.from == self.prompt.speaker.name)
-                .map(|_| "Go on.".to_owned()),
+            ChatTask::Answer if self.chat.answered.is_some() => self.cue_for_earlier_line(),
+            ChatTask::Answer if last.is_some_and(|line| line.from == self.prompt.speaker.name) => Some("Go on.".to_owned()),
+            ChatTask::Answer => (self.prompt.present.len() > 2).then(|| format!("You talk to {whom}.")),
         }
     }
 }
