@@ -1,6 +1,6 @@
 //! The date in a story, which characters are told in place of the real one.
 
-use chrono::{DateTime, NaiveDate, Utc};
+use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -77,6 +77,15 @@ pub struct DateChange {
     pub date: StoryDate,
 }
 
+/// A date that the owner of a talk has chosen for it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TalkDate {
+    /// It holds for the lines after this time, or from the talk's beginning if this is `None`.
+    pub after: Option<DateTime<Utc>>,
+    /// `None` goes back to the world's date.
+    pub date: Option<StoryDate>,
+}
+
 /// The story's date at each moment of real time, by which memories are dated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct StoryCalendar {
@@ -84,6 +93,8 @@ pub struct StoryCalendar {
     pub first: StoryDate,
     /// Oldest first.
     pub changes: Vec<DateChange>,
+    /// True if nobody has chosen `first`, and characters are told it only through a macro.
+    pub begins_undated: bool,
 }
 
 impl StoryCalendar {
@@ -94,7 +105,42 @@ impl StoryCalendar {
 
     pub fn date_of(&self, period: usize) -> &StoryDate {
         let change = self.changes[..period].last();
-        change.map_or(&self.first, |change| &change.date)
+        let first = if self.begins_undated {
+            &StoryDate::None
+        } else {
+            &self.first
+        };
+        change.map_or(first, |change| &change.date)
+    }
+
+    /// The time that macros show when the clock says `now`.
+    pub(crate) fn time_at(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+        match self.changes.last() {
+            Some(change) => change.date.time_at(now),
+            None => self.first.time_at(now),
+        }
+    }
+
+    /// Lets the dates that were chosen for a talk override this calendar, from the time `start` on.
+    pub fn follow(&mut self, dates: &[TalkDate], start: DateTime<Utc>) {
+        let world = self.clone();
+        for chosen in dates {
+            let at = chosen
+                .after
+                .map_or(start, |after| after + TimeDelta::microseconds(1));
+            let period = world.period_at(at);
+            let date = chosen
+                .date
+                .as_ref()
+                .unwrap_or(world.date_of(period))
+                .clone();
+
+            self.changes.retain(|change| change.at < at);
+            self.changes.push(DateChange { at, date });
+            if chosen.date.is_none() {
+                self.changes.extend_from_slice(&world.changes[period..]);
+            }
+        }
     }
 
     pub fn today(&self) -> &StoryDate {
@@ -113,6 +159,34 @@ mod tests {
         assert_eq!(StoryDate::parse("None"), Ok(StoryDate::None));
         let words = StoryDate::Words("the 3rd of Frost".to_owned());
         assert_eq!(StoryDate::parse("the 3rd of Frost"), Ok(words));
+    }
+
+    #[test]
+    fn a_talks_date_overrides_the_games_until_it_is_removed() {
+        let at = |second| DateTime::from_timestamp(second, 0).unwrap();
+        let words = |text: &str| StoryDate::Words(text.to_owned());
+        let changes = [(20, "spring"), (40, "summer")].map(|(second, date)| DateChange {
+            at: at(second),
+            date: words(date),
+        });
+        let mut calendar = StoryCalendar {
+            changes: changes.into(),
+            ..StoryCalendar::default()
+        };
+
+        let chosen = TalkDate {
+            after: None,
+            date: Some(words("Yule")),
+        };
+        let removed = TalkDate {
+            after: Some(at(30)),
+            date: None,
+        };
+        calendar.follow(&[chosen, removed], at(10));
+
+        let dates = [5, 10, 30, 31, 40]
+            .map(|second| calendar.date_of(calendar.period_at(at(second))).to_string());
+        assert_eq!(dates, ["real", "Yule", "Yule", "spring", "summer"]);
     }
 
     #[test]

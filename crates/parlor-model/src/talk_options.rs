@@ -1,7 +1,9 @@
 //! What the owner of a talk may choose for it, and the rules for those choices.
 
 use crate::persona::EarlierPersonas;
+use crate::story_date::{StoryDate, TalkDate};
 use crate::text::without_invisible;
+use chrono::{DateTime, Utc};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -11,6 +13,26 @@ pub const TITLE_CHARS_MAX: usize = 80;
 pub const NOTE_CHARS_MAX: usize = 2_000;
 /// The longest greeting of which a talk keeps a copy, in bytes.
 const KEPT_GREETING_BYTES_MAX: usize = 32 << 10;
+/// Beyond this many changes of a talk's date, the oldest are dropped.
+const TALK_DATES_MAX: usize = 500;
+
+/// How long a model is asked to make its replies.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ReplyLength {
+    /// As the character's author wants.
+    #[default]
+    Auto,
+    Short,
+    Medium,
+    Long,
+}
+
+impl ReplyLength {
+    pub fn is_auto(&self) -> bool {
+        *self == Self::Auto
+    }
+}
 
 /// The options of a chat or a room. A branch inherits those of its source.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,6 +44,11 @@ pub struct TalkOptions {
     pub kept_greeting: KeptGreeting,
     /// An author's note: what the characters are to keep in mind in this talk alone.
     pub note: String,
+    #[serde(skip_serializing_if = "ReplyLength::is_auto")]
+    pub reply_length: ReplyLength,
+    /// The dates that were chosen for its story, oldest first.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub dates: Vec<TalkDate>,
     /// True if the characters recall nothing from other talks during this one.
     pub is_blank: bool,
     /// True if those who join a former chat may learn what was said in it.
@@ -88,6 +115,11 @@ impl TalkOptions {
         }
     }
 
+    /// The date that is chosen now; `None` if the talk has the world's.
+    pub fn date(&self) -> Option<&StoryDate> {
+        self.dates.last()?.date.as_ref()
+    }
+
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -98,6 +130,12 @@ impl TalkOptions {
         }
         if let Some(kept) = &change.kept_greeting {
             self.kept_greeting.clone_from(kept);
+        }
+        if let Some(length) = change.reply_length {
+            self.reply_length = length;
+        }
+        if let Some(dates) = &change.dates {
+            self.dates.clone_from(dates);
         }
         if let Some(shares) = change.shares_story {
             self.shares_story = shares;
@@ -135,6 +173,14 @@ pub struct TalkChange {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub reply_length: Option<ReplyLength>,
+    /// The story's date as the person wrote it. An empty one goes back to the world's.
+    #[serde(skip)]
+    pub date: Option<String>,
+    /// [`Self::dated`] sets it to go with `date`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub dates: Option<Vec<TalkDate>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_story: Option<bool>,
     /// In a room, every person may change this for themselves.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -155,6 +201,30 @@ pub trait Greeter {
 }
 
 impl TalkChange {
+    /// Checks the new date, if there is one, and adds it to those that the talk has had. `after` is the time of the
+    /// talk's latest line.
+    pub fn dated(
+        mut self,
+        earlier: &[TalkDate],
+        after: Option<DateTime<Utc>>,
+    ) -> Result<Self, InvalidTalkOption> {
+        let Some(text) = &self.date else {
+            return Ok(self);
+        };
+        let date = (!text.trim().is_empty())
+            .then(|| StoryDate::parse(text))
+            .transpose()
+            .map_err(|error| InvalidTalkOption::new("date", "invalid_date", error.to_string()))?;
+
+        let mut dates = earlier[earlier.len().saturating_sub(TALK_DATES_MAX)..].to_vec();
+        dates.retain(|chosen| chosen.after < after);
+        if dates.last().and_then(|last| last.date.as_ref()) != date.as_ref() {
+            dates.push(TalkDate { after, date });
+        }
+        self.dates = Some(dates);
+        Ok(self)
+    }
+
     /// Checks the values, and returns them as they are stored.
     pub fn checked(self, greeter: Option<&impl Greeter>) -> Result<Self, InvalidTalkOption> {
         if let Some(number) = self.greeting {
@@ -187,7 +257,7 @@ impl TalkChoices {
         let title = &mut self.changeable.title;
         title.take_if(|title| without_invisible(title).is_empty());
         self.changeable.greeting.get_or_insert(0);
-        let chosen = self.changeable.checked(greeter)?;
+        let chosen = self.changeable.checked(greeter)?.dated(&[], None)?;
 
         let mut options = TalkOptions {
             is_blank: self.is_blank,

@@ -38,5 +38,6 @@ pub mod trial_world;
 pub mod worlds;
 
 pub use library::*;
+pub use parlor_model::talk_options::ReplyLength;
 /// The type of the ids of talks, lines, facts and actions.
 pub use uuid::Uuid;

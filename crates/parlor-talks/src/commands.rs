@@ -51,7 +51,10 @@ impl Talks {
     ) -> TalkResult<StoredTalk> {
         let found = self.find(account, talk).await?;
         let world = self.worlds.get(&found.room.world);
-        let mut change = change.checked(world.as_ref().and_then(|world| found.greeter(world)))?;
+        let latest = (found.room.state.lines > 0).then_some(found.room.updated_at);
+        let mut change = change
+            .checked(world.as_ref().and_then(|world| found.greeter(world)))?
+            .dated(&found.room.state.options.dates, latest)?;
 
         if found.form() == TalkForm::Room {
             let room = self.change_room(account, talk.id, change).await?;

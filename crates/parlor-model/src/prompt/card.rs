@@ -17,7 +17,7 @@ impl MacroValues {
         let conversation = prompt.conversation.map(|id| id.0);
         let at = match &prompt.chat {
             None => prompt.at,
-            Some(chat) => prompt.at.and_then(|now| chat.calendar.today().time_at(now)),
+            Some(chat) => prompt.at.and_then(|now| chat.calendar.time_at(now)),
         };
         // It is folded into one line, so that none of it can begin a line of the card's text.
         let persona = prompt.player_persona().into_iter();

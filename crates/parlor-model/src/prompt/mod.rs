@@ -21,6 +21,7 @@ use crate::name::Name;
 use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
 use crate::story_date::StoryCalendar;
+use crate::talk_options::ReplyLength;
 use crate::world::plot::WorldAction;
 use crate::world::{Character, Setting, Style};
 use chrono::{DateTime, Utc};
@@ -114,6 +115,9 @@ pub struct ChatPrompt {
     pub greeting: Option<usize>,
     /// The author's note of the talk.
     pub authors_note: String,
+    pub reply_length: ReplyLength,
+    /// When each line of [`Prompt::memory`] was said, by index. A greeting has no time.
+    pub times: BTreeMap<usize, DateTime<Utc>>,
     /// The personas of the people who will hear the line.
     pub personas: Vec<PromptPersona>,
     /// The other characters at the table, each with what everybody knows of them.

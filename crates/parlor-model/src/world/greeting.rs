@@ -18,6 +18,7 @@ pub struct GreetingMoment {
     /// The source of the dice.
     pub(super) talk: Uuid,
     pub(super) at: Option<DateTime<Utc>>,
+    real_time: DateTime<Utc>,
 }
 
 impl GreetingMoment {
@@ -27,6 +28,7 @@ impl GreetingMoment {
         Self {
             talk: talk.branched_from.last().unwrap_or(&talk.id).0,
             at: world.map_or(Some(at), |world| world.greeting_at(at).at),
+            real_time: at,
         }
     }
 
@@ -46,7 +48,12 @@ impl TalkOptions {
     fn greeting_by(&self, me: &Character, person: Name, moment: GreetingMoment) -> Option<String> {
         let kept = self.kept_greeting.0.as_deref();
         let text = kept.or_else(|| me.greeting_text(self.greeting))?;
-        moment.fill(text, me.name_in_macros(), &[person])
+        let first_date = self.dates.first().filter(|first| first.after.is_none());
+        let at = match first_date.and_then(|first| first.date.as_ref()) {
+            Some(date) => date.time_at(moment.real_time),
+            None => moment.at,
+        };
+        GreetingMoment { at, ..moment }.fill(text, me.name_in_macros(), &[person])
     }
 }
 
@@ -56,6 +63,7 @@ impl World {
         GreetingMoment {
             talk: Uuid::nil(),
             at: self.plot.date.time_at(now),
+            real_time: now,
         }
     }
 }

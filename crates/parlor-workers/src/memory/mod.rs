@@ -111,17 +111,19 @@ impl TalkMemory {
         history: &TalkHistory,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
-        prompt.chat.get_or_insert_default().memories.tokens_max = world.memory.tokens_max;
+        let zone = self.zone(context).await?.and_then(|name| name.parse().ok());
+        let limits = &mut prompt.chat.get_or_insert_default().memories;
+        limits.tokens_max = world.memory.tokens_max;
+        limits.zone = zone;
         let room = model.memory_room(prompt).await;
         let mut began = Instant::now();
 
         let greetings = prompt.memory.len() - history.lines.len();
         let in_sight = &history.lines[room.lines_out_of_sight.saturating_sub(greetings)..];
         let search = MemorySearch::for_turn(world, context, history);
-        let (recall, zone) = tokio::try_join!(
-            self.read(search, context, history, in_sight, room, prompt.event()),
-            self.zone(context)
-        )?;
+        let recall = self
+            .read(search, context, history, in_sight, room, prompt.event())
+            .await?;
 
         let embedder = model.embedder().filter(|_| room.tokens > 0);
         let mut meaning = None;
@@ -160,7 +162,7 @@ impl TalkMemory {
         let (memories, due_summary) = choosing.await?;
         prompt.chat.get_or_insert_default().memories = PromptMemories {
             tokens_max: world.memory.tokens_max,
-            zone: zone.and_then(|name| name.parse().ok()),
+            zone,
             ..memories
         };
 

@@ -254,7 +254,10 @@ impl<'a> ChatLayout<'a> {
             0
         };
         let before = estimate(&self.mark_before(index)) + self.client.round_tokens(index);
-        TURN_TOKENS + labels + before + estimate(&line.text)
+        let interlude = self
+            .interlude_before(index)
+            .map_or(0, |note| TURN_TOKENS + estimate(&note));
+        TURN_TOKENS + labels + before + interlude + estimate(&line.text)
     }
 
     /// What the person is called in sentences about them.
@@ -334,22 +337,6 @@ impl<'a> ChatLayout<'a> {
         }
     }
 
-    /// The last thing that the model reads: the card's closing instruction, and the rule for its style.
-    fn reminder(&self) -> String {
-        let own = if self.prompt.is_roleplay() {
-            format!("Reply as {}.", self.me)
-        } else {
-            format!("Reply as {}, briefly, in spoken words only.", self.me)
-        };
-        let card = self.prompt.speaker.card.as_ref();
-        let authors = card.and_then(|card| card.after(&MacroValues::of(self.prompt), &own));
-        match authors.as_deref().map(data::paragraphs) {
-            Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => authors,
-            Some(authors) => format!("{authors}\n{own}"),
-            None => own,
-        }
-    }
-
     /// Returns the lines from `first` on, as turns that start with a user turn. The cache mark ends the part that the
     /// next prompt will repeat. That part ends at the first lore between the lines, because such lore moves with every
     /// new line.
@@ -368,6 +355,9 @@ impl<'a> ChatLayout<'a> {
             let depth = lines.len() - place;
             add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
             self.client.add_before(&mut turns, *index);
+            if let Some(note) = self.interlude_before(*index) {
+                append(&mut turns, TurnRole::User, None, &note);
+            }
             let text = head(&line.text, self.history_tokens.saturating_sub(TURN_TOKENS));
             self.report.heard_cut |= text.len() < line.text.len();
 

@@ -61,7 +61,7 @@ pub(crate) async fn session_messages() {}
     responses(
         (status = 200, body = SessionShape),
         (status = 404, description = "`unknown_session`, `unknown_persona`"),
-        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date`"),
         IdErrors,
     ))]
 pub(crate) async fn rename_session() {}

@@ -34,7 +34,7 @@ use parlor_talks::{RoomCast, TalkError};
         (status = 404,
             description = "`no_rooms_here`, `unknown_world`, `unknown_character`, `unknown_conversation`, `unknown_place`, `unknown_persona`"),
         (status = 409, description = "`room_full`, `too_many_rooms`, `nobody_there`"),
-        (status = 422, description = "`invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`"),
+        (status = 422, description = "`invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date`"),
         (status = 429, description = "`too_fast`"),
     ))]
 pub(crate) async fn make_room(

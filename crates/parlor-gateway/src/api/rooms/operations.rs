@@ -22,7 +22,7 @@ use crate::ws::line::{RoomLineList, RoomLineShape};
         (status = 200, body = RoomShape),
         (status = 403, description = "`not_owner`"),
         (status = 404, description = "`unknown_room`, `no_rooms_here`, `unknown_persona`"),
-        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date`"),
         (status = 429, description = "`too_fast`"),
         IdErrors,
     ))]

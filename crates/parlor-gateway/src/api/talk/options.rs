@@ -5,7 +5,7 @@ use crate::problem::Problem;
 use crate::ws::line::ExportedLine;
 use chrono::{DateTime, Utc};
 use parlor_model::room::{Room, TalkChange, TalkOptions};
-use parlor_model::talk_options::TalkChoices;
+use parlor_model::talk_options::{ReplyLength, TalkChoices};
 use parlor_model::text::without_invisible;
 use parlor_model::{Session, World};
 use parlor_talks::{TalkResult, Talks};
@@ -21,6 +21,8 @@ macro_rules! choices {
                 title: $request.title.take(),
                 greeting: $request.greeting,
                 note: $request.note.take(),
+                reply_length: $request.reply_length,
+                date: $request.date.take(),
                 persona: Some($talks.persona_choice($owner, $request.persona).await?),
                 ..TalkChange::default()
             },
@@ -45,6 +47,12 @@ pub(crate) struct NewSession {
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,
+    /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
+    #[schema(value_type = Option<String>)]
+    reply_length: Option<ReplyLength>,
+    /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
+    #[schema(max_length = 80)]
+    date: Option<String>,
     /// True: begin without what the character knows from other talks. Nothing is erased.
     blank: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are yourself.
@@ -81,6 +89,12 @@ pub(crate) struct RoomRequest {
     /// An author's note, which a language model is given with every line.
     #[schema(max_length = 2000)]
     note: Option<String>,
+    /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
+    #[schema(value_type = Option<String>)]
+    reply_length: Option<ReplyLength>,
+    /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
+    #[schema(max_length = 80)]
+    date: Option<String>,
     /// True: begin without what the characters know from other talks. Nothing is erased.
     blank: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are yourself.
@@ -110,6 +124,12 @@ pub(crate) struct TalkWish {
     /// An author's note, which a language model is given with every line. An empty one removes it.
     #[schema(max_length = 2000)]
     pub(crate) note: Option<String>,
+    /// How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants.
+    #[schema(value_type = Option<String>)]
+    reply_length: Option<ReplyLength>,
+    /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
+    #[schema(max_length = 80)]
+    date: Option<String>,
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
     /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
@@ -121,7 +141,7 @@ pub(crate) struct TalkWish {
 impl TalkWish {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
-        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'persona' or 'share_story'";
+        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona' or 'share_story'";
         Problem::malformed("wrong_type", detail)
     }
 
@@ -140,6 +160,8 @@ impl TalkWish {
             title: self.title,
             greeting: self.greeting,
             note: self.note,
+            reply_length: self.reply_length,
+            date: self.date,
             shares_story: self.share_story,
             persona,
             ..TalkChange::default()
@@ -157,6 +179,14 @@ pub(crate) struct TalkOptionsShape {
     greeting_number: usize,
     /// The author's note; empty if there is none, and for everybody but the owner.
     note: String,
+    /// `short`, `medium` or `long`; left out if no length of reply was chosen.
+    #[serde(skip_serializing_if = "ReplyLength::is_auto")]
+    #[schema(value_type = String, required = false)]
+    reply_length: ReplyLength,
+    /// The story's date; left out if none was chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    date: Option<String>,
     /// It began without what the characters know from other talks.
     blank: bool,
     /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
@@ -174,6 +204,8 @@ impl TalkOptionsShape {
         Self {
             greeting,
             greeting_number: options.greeting,
+            reply_length: options.reply_length,
+            date: options.date().map(ToString::to_string),
             note: options.note,
             blank: options.is_blank,
             share_story: options.shares_story.then_some(true),
@@ -217,6 +249,14 @@ pub(crate) struct ExportedSession {
     greeting_number: usize,
     /// The author's note; empty if there is none.
     note: String,
+    /// `short`, `medium` or `long`; left out if no length of reply was chosen.
+    #[serde(skip_serializing_if = "ReplyLength::is_auto")]
+    #[schema(value_type = String, required = false)]
+    reply_length: ReplyLength,
+    /// The story's date; left out if none was chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    date: Option<String>,
     /// It began without what the character knew from other talks.
     blank: bool,
     /// The id of the persona that the person appears as; left out if there is none.
@@ -243,6 +283,8 @@ impl ExportedSession {
             username: session.username.clone(),
             title: session.title.as_deref().map(without_invisible),
             greeting_number: session.options.greeting,
+            reply_length: session.options.reply_length,
+            date: session.options.date().map(ToString::to_string),
             note: session.options.note.clone(),
             blank: session.options.is_blank,
             persona: session.options.persona.as_ref().map(|persona| persona.id),

@@ -31,6 +31,7 @@ pub(super) fn check(
     if file.facts.is_empty() && file.actions.is_empty() && file.mystery.is_none() {
         return WorldPlot {
             date,
+            is_date_chosen: file.world.date.is_some(),
             ..WorldPlot::default()
         };
     }
@@ -58,6 +59,7 @@ pub(super) fn check(
         actions: check.actions(),
         mystery: file.mystery.as_ref().and_then(|table| check.mystery(table)),
         date,
+        is_date_chosen: file.world.date.is_some(),
     }
 }
 

@@ -42,6 +42,8 @@ pub struct WorldPlot {
     pub actions: Vec<Arc<WorldAction>>,
     pub mystery: Option<Mystery>,
     pub date: StoryDate,
+    /// False if the world's file says nothing about the date.
+    pub is_date_chosen: bool,
 }
 
 /// The id of the fact that has this name in a world. A fact without an `id` in its file is named by its text.

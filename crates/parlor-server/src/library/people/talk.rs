@@ -5,6 +5,7 @@ use crate::library::events::{EventBacklog, READ_AT_ONCE};
 use crate::library::lines::SeatView;
 use crate::library::{ParlorError, ParlorLine, TalkEvents};
 use parlor_model::room::{RoomLine, TalkChange};
+use parlor_model::talk_options::ReplyLength;
 use parlor_model::{AnswerState, ConversationId, LineEdit, MessageId};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::retention::UsedThing;
@@ -263,6 +264,25 @@ impl TalkHandle {
     pub async fn set_note(&self, note: &str) -> Result<(), ParlorError> {
         self.change(TalkChange {
             note: Some(note.to_owned()),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
+    /// Sets how long a language model is asked to make its replies.
+    pub async fn set_reply_length(&self, length: ReplyLength) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            reply_length: Some(length),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
+    /// Sets the story's date from here on: a day such as `1891-11-14`, words of your own, `real` or `none`. An empty
+    /// one goes back to the world's date.
+    pub async fn set_date(&self, date: &str) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            date: Some(date.to_owned()),
             ..TalkChange::default()
         })
         .await

@@ -7,6 +7,7 @@ use parlor_engine::treatment::Treatment;
 use parlor_model::recall::Reminder;
 use parlor_model::room::SeatNumber;
 use parlor_model::story_date::StoryCalendar;
+use parlor_model::world::Style;
 use parlor_model::{
     Character, ChatPrompt, ConversationId, Dice, LineCare, MessageKind, Name, Prompt, PromptLine,
     Purpose, World,
@@ -97,6 +98,10 @@ impl HeardTalk<'_> {
                 calendar: StoryCalendar {
                     first: world.plot.date.clone(),
                     changes: Vec::new(),
+                    // A card has a time of its own, which today's date would contradict.
+                    begins_undated: !world.plot.is_date_chosen
+                        && self.me.card.is_some()
+                        && self.me.style == Style::Roleplay,
                 },
                 ..ChatPrompt::default()
             })),

@@ -3,11 +3,13 @@
 use super::heard::{AudibleLine, HeardTalk};
 use crate::step::WorldRuntime;
 use crate::turn::{TalkHistory, TurnContext, character_at};
+use chrono::DateTime;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::card::MacroValues;
 use parlor_model::care::CareLevel;
 use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
+use parlor_model::story_date::StoryCalendar;
 use parlor_model::{ChatTask, Dice, Prompt, Purpose, SpeakerRole};
 
 impl TurnContext<'_> {
@@ -69,6 +71,7 @@ impl TurnContext<'_> {
         let chat = prompt.chat.get_or_insert_default();
         chat.task = self.turn.task.clone();
         chat.in_session = true;
+        chat.reply_length = state.options.reply_length;
         chat.greeting = (!state.joined_in).then_some(state.options.greeting);
         if let Some((note, _)) = self.room.note_for(&self.audience) {
             note.clone_into(&mut chat.authors_note);
@@ -91,6 +94,17 @@ impl TurnContext<'_> {
         prompt.memory[index..].rotate_right(1);
         prompt.chat.get_or_insert_default().answered = Some(index);
         self.mark_lines(prompt, lines);
+    }
+
+    /// Adds the dates that a game has set, and those that were chosen for this talk.
+    pub(super) fn set_dates(&self, calendar: &mut StoryCalendar, history: &TalkHistory) {
+        // A branch has lines from before it was created.
+        let start = match self.room.state.branched_from.is_empty() {
+            true => self.room.created_at,
+            false => DateTime::UNIX_EPOCH,
+        };
+        calendar.changes.clone_from(&history.playthrough.dates);
+        calendar.follow(&self.room.state.options.dates, start);
     }
 
     /// The other characters at the table.
@@ -119,6 +133,7 @@ impl TurnContext<'_> {
         chat.marks.clear();
 
         for (place, line) in (greetings..).zip(lines) {
+            chat.times.insert(place, line.said_at());
             let is_own = line.seat == self.turn.speaker;
             if line.fallback && is_own {
                 chat.stand_ins.push(place);

@@ -1,4 +1,4 @@
-//! Dates memories, by the real calendar or by the story's.
+//! Dates lines and memories, by the real calendar or by the story's.
 
 use super::ChatLayout;
 use crate::llm::prompt::{data, words};
@@ -27,6 +27,33 @@ impl ChatLayout<'_> {
             StoryDate::Real | StoryDate::None | StoryDate::Words(_) => None,
         };
         MemoryDay { period, day }
+    }
+
+    /// Says how the date has changed between the line before the one with this index and that one, if it has. The index
+    /// after the last line stands for now.
+    pub(super) fn date_change_before(&self, index: usize) -> Option<String> {
+        let times = &self.chat.times;
+        let before = self.day_of(*times.get(&index.checked_sub(1)?)?);
+        let after = self.day_of(times.get(&index).copied().or(self.prompt.at)?);
+        if before == after {
+            return None;
+        }
+
+        let now = self.date_in_words(after)?;
+        match self.date_in_words(before) {
+            Some(then) if then == now => None,
+            Some(then) => Some(format!(
+                "Up to here the date was {then}. From here on it is {now}."
+            )),
+            None => Some(format!("From here on the date is {now}.")),
+        }
+    }
+
+    fn date_in_words(&self, day: MemoryDay) -> Option<String> {
+        match self.chat.calendar.date_of(day.period) {
+            StoryDate::Words(words) => Some(data::quoted(words, &self.names)),
+            _ => Some(day.day?.format("%-d %B %Y").to_string()),
+        }
     }
 
     pub(super) fn heading_of(&self, day: MemoryDay) -> String {

@@ -1,6 +1,7 @@
-//! Tells a model which of its listeners have not heard a line.
+//! Tells a model which of its listeners have not heard a line, and what has happened between two lines.
 
 use super::ChatLayout;
+use crate::llm::clean::NOTE_BEGINS;
 use crate::llm::prompt::data;
 use crate::llm::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
 use parlor_model::Name;
@@ -21,6 +22,12 @@ impl ChatLayout<'_> {
             (true, []) => String::new(),
             (true, _) => format!("({}: your next line)", wording(mark)),
         }
+    }
+
+    /// The note that stands between the line with this index and the one before it.
+    pub(super) fn interlude_before(&self, index: usize) -> Option<String> {
+        let change = self.date_change_before(index)?;
+        Some(format!("{NOTE_BEGINS} {change}]"))
     }
 
     /// `None` if the prompt holds no secret.

@@ -9,6 +9,7 @@ use parlor_model::card::lore::LorePlace;
 use parlor_model::client::ReplyForm;
 use parlor_model::prompt::PromptPartKind;
 use parlor_model::story_date::StoryDate;
+use parlor_model::talk_options::ReplyLength;
 use parlor_model::{ChatTask, PromptLine};
 
 /// Facts take at most 1/n of the context.
@@ -65,6 +66,7 @@ impl ChatLayout<'_> {
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
         let lore = lore.map(|lore| data::noted(&lore.text, &self.names));
         let mut parts: Vec<_> = lore.map(of(PromptPartKind::Lore)).collect();
+        parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
         parts.extend(self.today().map(situation));
         parts.extend(memories);
         parts.extend(self.facts().into_iter().map(of(PromptPartKind::Facts)));
@@ -72,12 +74,12 @@ impl ChatLayout<'_> {
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
         let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
         parts.extend(mood.into_iter().chain(bond).map(situation));
-        parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
         parts.extend(self.secrecy_rule().map(situation));
         parts.extend(self.cue().map(situation));
         if !prompt.form().is_some_and(ReplyForm::needs_model) {
             parts.push((PromptPartKind::Reminder, self.reminder()));
         }
+        parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
         parts.extend(crisis::rule(prompt, &whom).map(situation));
         parts.extend(self.client.form_rule().map(situation));
         parts
@@ -97,13 +99,36 @@ impl ChatLayout<'_> {
         Some(today.format("Today is %A, %-d %B %Y.").to_string())
     }
 
-    /// The note that the owner of the conversation wants kept in mind. It goes near the end, where models pay the most
-    /// attention.
+    /// The rules on style and length. Each overrides those before it: Parlor's own, the card's closing instruction, and
+    /// the length that was chosen for the talk.
+    pub(super) fn reminder(&self) -> String {
+        let length = length_rule(self.chat.reply_length);
+        let me = &self.me;
+        let own = if self.prompt.is_roleplay() {
+            format!("Reply as {me}.")
+        } else if length.is_some() {
+            format!("Reply as {me}, in spoken words, unless you are asked for more.")
+        } else {
+            format!("Reply as {me}, briefly and in spoken words, unless you are asked for more.")
+        };
+
+        let card = self.prompt.speaker.card.as_ref();
+        let authors = card.and_then(|card| card.after(&MacroValues::of(self.prompt), &own));
+        let mut rules = match authors.as_deref().map(data::paragraphs) {
+            Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
+            Some(authors) => vec![own, authors],
+            None => vec![own],
+        };
+        rules.extend(length.map(str::to_owned));
+        rules.join("\n")
+    }
+
+    /// The note that the owner of the conversation wants kept in mind. Only a rule about real danger comes after it.
     pub(super) fn authors_note(&self) -> Option<String> {
         let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
         let note = MacroValues::of(self.prompt).fill("authors_note", note);
         Some(format!(
-            "Author's note: {}",
+            "On style, length and date, the author's note overrides all of the above.\nAuthor's note: {}",
             data::noted(&note, &self.names)
         ))
     }
@@ -154,4 +179,13 @@ impl ChatLayout<'_> {
 
 fn stops_at_word(line: &PromptLine) -> bool {
     line.text.ends_with(char::is_alphabetic)
+}
+
+fn length_rule(length: ReplyLength) -> Option<&'static str> {
+    match length {
+        ReplyLength::Auto => None,
+        ReplyLength::Short => Some("Keep this reply short: one to three sentences."),
+        ReplyLength::Medium => Some("Make this reply one or two paragraphs long, about 100 words."),
+        ReplyLength::Long => Some("Make this reply long: several paragraphs, about 300 words."),
+    }
 }

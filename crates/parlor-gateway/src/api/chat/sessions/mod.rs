@@ -27,7 +27,7 @@ use uuid::Uuid;
     responses(
         (status = 201, body = SessionShape, description = "The talk, with the character's greeting."),
         (status = 404, description = "`unknown_character`, `unknown_persona`, `no_talks_here`"),
-        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`"),
+        (status = 422, description = "`invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date`"),
         (status = 429, description = "`too_fast`, `full`"),
     ))]
 pub(crate) async fn begin_session(
