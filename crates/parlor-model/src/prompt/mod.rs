@@ -118,6 +118,8 @@ pub struct ChatPrompt {
     pub reply_length: ReplyLength,
     /// When each line of [`Prompt::memory`] was said, by index. A greeting has no time.
     pub times: BTreeMap<usize, DateTime<Utc>>,
+    /// The narration that came before each line of [`Prompt::memory`], by index and oldest first.
+    pub narration: BTreeMap<usize, Vec<String>>,
     /// The personas of the people who will hear the line.
     pub personas: Vec<PromptPersona>,
     /// The other characters at the table, each with what everybody knows of them.

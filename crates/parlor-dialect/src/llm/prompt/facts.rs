@@ -26,8 +26,14 @@ const HEADINGS: [(PromptFactKind, &str); 6] = [
     ),
 ];
 
-/// Formats as many facts as fit into `tokens_max`. The first fact is always included.
-pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> Vec<String> {
+/// Formats as many facts as fit into `tokens_max`. The first fact is always included. `told` is the narration
+/// that the prompt has elsewhere.
+pub(super) fn rows(
+    prompt: &Prompt,
+    names: &SpeakerNames,
+    told: &[&String],
+    tokens_max: usize,
+) -> Vec<String> {
     let Some(plot) = &prompt.plot else {
         return Vec::new();
     };
@@ -38,7 +44,16 @@ pub(super) fn rows(prompt: &Prompt, names: &SpeakerNames, tokens_max: usize) -> 
         tokens += estimate(&fact.text) + 2;
         is_first || tokens <= tokens_max
     };
-    let facts: Vec<_> = plot.facts.iter().take_while(fits).collect();
+    let facts: Vec<_> = plot
+        .facts
+        .iter()
+        .take_while(fits)
+        .filter(|fact| {
+            fact.kind != PromptFactKind::HappenedHere
+                || fact.is_asked
+                || !told.contains(&&fact.text)
+        })
+        .collect();
 
     let row = |fact: &&PromptFact| {
         let urge = if fact.is_asked {

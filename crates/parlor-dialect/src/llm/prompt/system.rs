@@ -76,7 +76,7 @@ impl SystemText<'_> {
             lines.push(format!("What it is about: {}", fact(topic)));
         }
         lines.extend(self.texts.scenario.iter().cloned());
-        lines.extend(facts::rows(prompt, self.names, KNOWLEDGE_TOKENS_MAX));
+        lines.extend(facts::rows(prompt, self.names, &[], KNOWLEDGE_TOKENS_MAX));
         lines.extend(prompt.note.as_deref().map(scene_note));
         if let Purpose::Gossip(quote) = &prompt.purpose {
             lines.extend(self.gossip(quote));

@@ -65,7 +65,7 @@ impl Answerer {
         context: &TurnContext<'_>,
         mut history: TalkHistory,
     ) -> PortResult<PreparedAnswer> {
-        // Narration goes into the prompt as facts, so that no speaker can impersonate the narrator.
+        // Narration is kept apart from the lines, so that no speaker can impersonate the narrator.
         let narration: Vec<_> = history
             .lines
             .extract_if(.., |line| line.is_narration())
@@ -128,6 +128,7 @@ impl Answerer {
 
         let prompt = &mut prepared.prompt;
         context.restore_order(prompt, &mut history.lines);
+        plot::place_narration(prompt, &history.lines, &narration);
         prompt.guarded_names = context.guarded_names(&world);
         let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self

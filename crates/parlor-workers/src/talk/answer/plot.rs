@@ -80,6 +80,25 @@ pub(super) struct PlotLines<'a> {
     pub(super) narration: &'a [RoomLine],
 }
 
+/// Records between which of `lines`, with which the prompt ends, each line of narration stands. What has happened since
+/// the last of them is among the prompt's facts.
+pub(super) fn place_narration(prompt: &mut Prompt, lines: &[RoomLine], narration: &[RoomLine]) {
+    let greetings = prompt.memory.len() - lines.len();
+    let chat = prompt.chat.get_or_insert_default();
+    for event in narration {
+        let mut place = lines.partition_point(|line| line.order < event.order);
+        while chat.stand_ins.contains(&(greetings + place)) {
+            place += 1;
+        }
+        if place < lines.len() {
+            chat.narration
+                .entry(greetings + place)
+                .or_default()
+                .push(event.text.clone());
+        }
+    }
+}
+
 /// A script knows only how to answer lines, so it gets the event that it reacts to as the latest one.
 pub(super) fn present_event_as_line(prompt: &mut Prompt) {
     let (Some(event), Some(from)) = (prompt.event(), prompt.to.first()) else {

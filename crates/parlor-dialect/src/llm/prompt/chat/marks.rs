@@ -2,11 +2,15 @@
 
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::prompt::data;
 use crate::llm::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
+use crate::llm::prompt::{LABEL_TOKENS, data};
+use crate::llm::tokens::estimate;
 use parlor_model::Name;
 use parlor_model::prompt::HearingMark;
 use std::collections::BTreeSet;
+
+/// The narration between two lines takes at most 1/n of the context. Earlier events are left to the facts.
+const NARRATION_SHARE: usize = 12;
 
 impl ChatLayout<'_> {
     /// Returns the mark that precedes the line with this index. It is empty if everybody heard the line spoken aloud.
@@ -26,8 +30,31 @@ impl ChatLayout<'_> {
 
     /// The note that stands between the line with this index and the one before it.
     pub(super) fn interlude_before(&self, index: usize) -> Option<String> {
-        let change = self.date_change_before(index)?;
-        Some(format!("{NOTE_BEGINS} {change}]"))
+        let events = self
+            .narration_before(index)
+            .iter()
+            .map(|event| format!("This happens: \"{}\"", data::quoted(event, &self.names)));
+        let rows: Vec<_> = self
+            .date_change_before(index)
+            .into_iter()
+            .chain(events)
+            .collect();
+        (!rows.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", rows.join("\n")))
+    }
+
+    /// The latest narration before the line with this index, oldest first.
+    pub(super) fn narration_before(&self, index: usize) -> &[String] {
+        let events = self
+            .chat
+            .narration
+            .get(&index)
+            .map_or(&[][..], Vec::as_slice);
+        let mut tokens = 0;
+        let too_early = events.iter().rposition(|event| {
+            tokens += LABEL_TOKENS + estimate(event);
+            tokens > self.limits.context_tokens_max as usize / NARRATION_SHARE
+        });
+        &events[too_early.map_or(0, |place| place + 1)..]
     }
 
     /// `None` if the prompt holds no secret.

@@ -21,10 +21,16 @@ const ANSWERED_TOKENS_MAX: usize = 30;
 pub(super) const GROUP_CUE_TOKENS: usize = 80;
 
 impl ChatLayout<'_> {
-    fn facts(&self) -> Vec<String> {
+    /// The facts, without the narration that a history which begins with the line `first` has in its place.
+    fn facts(&self, first: usize) -> Vec<String> {
+        let places = self.chat.narration.range(first..);
+        let told: Vec<_> = places
+            .flat_map(|(index, _)| self.narration_before(*index))
+            .collect();
         facts::rows(
             self.prompt,
             &self.names,
+            &told,
             self.limits.context_tokens_max as usize / FACTS_SHARE,
         )
     }
@@ -39,7 +45,7 @@ impl ChatLayout<'_> {
             )
         });
         let tokens: usize = self
-            .facts()
+            .facts(self.prompt.memory.len())
             .into_iter()
             .chain(actions)
             .map(|text| estimate(&text))
@@ -69,7 +75,11 @@ impl ChatLayout<'_> {
         parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
         parts.extend(self.today().map(situation));
         parts.extend(memories);
-        parts.extend(self.facts().into_iter().map(of(PromptPartKind::Facts)));
+        parts.extend(
+            self.facts(self.lines_out_of_sight())
+                .into_iter()
+                .map(of(PromptPartKind::Facts)),
+        );
 
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
         let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
