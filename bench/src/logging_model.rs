@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use tokio::task::JoinSet;
 
-/// How the prompt for a character's summary of a person begins.
-pub(crate) const SUMMARY: &str = "You keep a summary of what ";
+/// How the prompt for a summary of a person or a story begins.
+pub(crate) const SUMMARY: &str = "You keep a summary of ";
 /// The same number as all-MiniLM-L6-v2.
 const DIMENSIONS: usize = 384;
 

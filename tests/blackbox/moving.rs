@@ -160,6 +160,7 @@ fn add_memories(file: &Path) {
         "playthroughs SELECT DISTINCT owner, world, 1234567, '{\"facts\":[]}' FROM sessions",
         "saves SELECT DISTINCT owner, world, 'o''save', 1234567, 0, 2, '{}' FROM sessions",
         "personas SELECT id, id, 'Vex', 'A smuggler.', x'ffd8ff00' FROM accounts",
+        "story_summaries SELECT id, id, 2, 'The lamp was lit.' FROM sessions",
         "person_zones SELECT id, 'Europe/Lisbon' FROM accounts",
         "line_embeddings SELECT id, 1, 'ollama:all-minilm', x'02007f81' FROM sessions",
         "line_embeddings SELECT id, 2, 'ollama:all-minilm', x'' FROM sessions",

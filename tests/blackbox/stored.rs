@@ -16,6 +16,7 @@
 //! From format 14 on sven has an answer that was cut off, and a summary has been paid from its own share.
 //! From format 15 on tilda has a save with a given fact and a story's date, and has played on after it.
 //! From format 16 on ulla has a persona with a picture, as which she sits in a room and in a chat that she imported.
+//! From format 17 on vera has a chat with a summary, dates and an earlier persona, and has restored one of two answers.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -77,6 +78,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 16 {
         ullas_persona_and_import_are_there(&api).await;
+    }
+    if number_of(format) >= 17 {
+        veras_story_is_there(&api, dir).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -208,6 +212,27 @@ async fn ullas_persona_and_import_are_there(api: &Api) {
     assert_eq!(chat["persona"], persona["id"]);
     let lines = get(&format!("/me/sessions/{}/messages", text(&chat["id"]))).await;
     assert_eq!(lines["items"][0]["timestamp"], "2024-06-05T15:12:07Z");
+}
+
+async fn veras_story_is_there(api: &Api, dir: &TempDir) {
+    let vera = signed_in(api, "vera").await;
+    let get = async |path: &str| vera.get(api, path).await.expect(200);
+    let chat = &get("/me/sessions").await["items"][0];
+    assert_eq!(
+        [&chat["date"], &chat["reply_length"]],
+        ["the feast of Frost", "long"]
+    );
+
+    let lines = &get(&format!("/me/sessions/{}/messages", text(&chat["id"]))).await["items"];
+    assert_eq!(lines[0]["from"], "Tobin");
+    assert!(lines[1]["withheld"].is_null());
+    assert_eq!(lines[3]["withheld"], "taken_back");
+
+    let database = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    let story = database.query_row("SELECT max(text) FROM story_summaries", [], |row| {
+        row.get(0)
+    });
+    assert_eq!(story, Ok("Tobin took the brass key.".to_owned()));
 }
 
 async fn tildas_save_loads(api: &Api) {

@@ -91,6 +91,8 @@ pub struct PersonaOverflow {
 pub struct MemoryRoom {
     /// How many of the oldest lines of [`Prompt::memory`] don't fit. It changes rarely as a talk grows.
     pub lines_out_of_sight: usize,
+    /// How many more will soon be dropped, because the history is nearly full.
+    pub lines_leaving: usize,
     /// The tokens that are left for memories. `relevant_tokens` is the share for those that change from line to line.
     pub tokens: usize,
     pub relevant_tokens: usize,
@@ -122,6 +124,15 @@ pub enum MeaningQuestion<'a> {
     },
 }
 
+/// What a summary is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SummarySubject {
+    /// What is known of a person, from all their talks with the character.
+    Person,
+    /// What has happened in one talk.
+    Story,
+}
+
 /// What a language model does for chats with people, besides speaking.
 #[async_trait]
 pub trait ChatModel: Send + Sync {
@@ -148,7 +159,12 @@ pub trait ChatModel: Send + Sync {
     async fn persona_overflow(&self, prompt: &Prompt) -> Option<PersonaOverflow>;
 
     /// How many of the first of these lines one call of [`Self::summarize`] can take; at least one.
-    async fn summary_room(&self, _prompt: &Prompt, lines: &[PromptLine]) -> usize {
+    async fn summary_room(
+        &self,
+        _prompt: &Prompt,
+        _subject: SummarySubject,
+        lines: &[PromptLine],
+    ) -> usize {
         lines.len()
     }
 
@@ -157,10 +173,11 @@ pub trait ChatModel: Send + Sync {
         None
     }
 
-    /// Updates `before`, the speaker's summary of the person, with these lines.
+    /// Updates the summary `before` with these lines.
     async fn summarize(
         &self,
         prompt: &Prompt,
+        subject: SummarySubject,
         before: &str,
         lines: &[PromptLine],
     ) -> PortResult<String>;

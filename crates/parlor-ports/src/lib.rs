@@ -66,6 +66,7 @@ pub mod sessions;
 pub mod store;
 pub mod store_size;
 pub mod stored_enum;
+pub mod stories;
 pub mod talk;
 pub mod trace;
 pub mod transfer;

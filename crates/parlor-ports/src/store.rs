@@ -45,6 +45,7 @@ use crate::server::{ServerReport, ServerWarning};
 use crate::session_edits::SessionEdits;
 use crate::sessions::{SessionAppends, Sessions};
 use crate::store_size::{SizeSamples, StoreSize};
+use crate::stories::StoryStore;
 use crate::travel::TravelStore;
 use crate::usage::UsageStore;
 use crate::webhooks::Webhooks;
@@ -372,6 +373,7 @@ pub trait Store:
     + Memories
     + PastLines
     + Notebooks
+    + StoryStore
     + CheckIns
     + FactStore
     + PersonaStore

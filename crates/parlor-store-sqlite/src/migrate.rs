@@ -54,6 +54,7 @@ const ALL: &[(&str, &str)] = &[
     migration!("0052_budget_parts"),
     migration!("0053_playthroughs"),
     migration!("0054_personas"),
+    migration!("0055_stories"),
 ];
 
 /// In a new database nobody has deleted anything yet.

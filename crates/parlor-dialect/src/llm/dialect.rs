@@ -6,6 +6,7 @@ use super::decide::Decider;
 use super::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use super::models::{ModelRefusal, Models, ScriptedWorlds};
 use super::prompt::chat::ChatLayout;
+use super::prompt::story::StoryRequest;
 use super::prompt::{self, PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
 use super::question;
 use super::tokens::head;
@@ -18,12 +19,14 @@ use parlor_model::prompt::PromptOutline;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
+use parlor_ports::dialect::SummarySubject;
 use parlor_ports::dialect::{
     ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
 };
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::sync::mpsc;
 use uuid::Uuid;
 
@@ -371,10 +374,18 @@ impl ChatModel for LlmDialect {
         ChatLayout::new(prompt, &limits).overflow()
     }
 
-    async fn summary_room(&self, prompt: &Prompt, lines: &[PromptLine]) -> usize {
-        summary_rows(prompt, &self.limits(prompt).await, lines)
-            .len()
-            .max(1)
+    async fn summary_room(
+        &self,
+        prompt: &Prompt,
+        subject: SummarySubject,
+        lines: &[PromptLine],
+    ) -> usize {
+        let limits = self.limits(prompt).await;
+        let rows = match subject {
+            SummarySubject::Person => summary_rows(prompt, &limits, lines),
+            SummarySubject::Story => StoryRequest::new(prompt, &limits).rows(lines),
+        };
+        rows.len().max(1)
     }
 
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {
@@ -387,6 +398,7 @@ impl ChatModel for LlmDialect {
     async fn summarize(
         &self,
         prompt: &Prompt,
+        subject: SummarySubject,
         before: &str,
         lines: &[PromptLine],
     ) -> PortResult<String> {
@@ -399,10 +411,28 @@ impl ChatModel for LlmDialect {
             .call(&**model, prompt)
             .ranked(CallRank::Upkeep)
             .with_sampling(self.sampling);
-        let request = |limits: &PromptLimits| summary_request(prompt, limits, before, lines);
-        let read = |text: &str| match clean::plain(text) {
-            summary if summary.is_empty() => Err("it holds no summary".to_owned()),
-            summary => Ok(head(&summary, SUMMARY_TOKENS_MAX).to_owned()),
+        let request = |limits: &PromptLimits| match subject {
+            SummarySubject::Person => summary_request(prompt, limits, before, lines),
+            SummarySubject::Story => StoryRequest::new(prompt, limits).build(before, lines),
+        };
+        let tokens_max = match subject {
+            SummarySubject::Person => SUMMARY_TOKENS_MAX,
+            SummarySubject::Story => StoryRequest::new(prompt, &call.limits().await).summary_tokens,
+        };
+
+        // Cutting a story would lose its latest events, so the model gets one chance to shorten it.
+        let may_cut = AtomicBool::new(subject == SummarySubject::Person);
+        let read = |text: &str| {
+            let summary = clean::plain(text);
+            let may_cut = may_cut.swap(true, Ordering::Relaxed);
+            match head(&summary, tokens_max) {
+                "" => Err("it holds no summary".to_owned()),
+                kept if may_cut || kept.len() == summary.len() => Ok(kept.to_owned()),
+                kept => Err(format!(
+                    "it is too long, and must have at most {} characters",
+                    kept.chars().count() * 4 / 5
+                )),
+            }
         };
         let answer = call.text(request, read).await;
         Ok(answer.map_err(|error| self.failed(error, prompt))?.value)

@@ -43,7 +43,7 @@ pub struct IndexedLine {
     /// originally passed on.
     pub origin: Option<LineOrigin>,
     /// Whether the line mentions suicide or self-harm.
-    is_painful: bool,
+    pub(super) is_painful: bool,
     /// False if it is painful, answers a painful line, has no words or was a fallback.
     pub(super) is_recallable: bool,
     pub(super) talk: usize,
@@ -57,6 +57,8 @@ pub struct IndexedLine {
     pub(super) novelty: f32,
     /// A cache for [`PainfulQuotes::are_in`].
     pub(super) word_runs: OnceLock<Vec<u64>>,
+    /// A cache for [`super::StoryDigest`].
+    pub(super) text_digest: OnceLock<u128>,
     /// Computed when the line is first recalled, since it is often recalled again for the next answers.
     terms: OnceLock<Box<LineTerms>>,
 }
@@ -255,6 +257,7 @@ impl LineIndex {
             traits,
             novelty,
             word_runs: OnceLock::new(),
+            text_digest: OnceLock::new(),
             terms: OnceLock::new(),
         })));
     }

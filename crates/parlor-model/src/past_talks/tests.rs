@@ -429,3 +429,17 @@ fn a_word_of_the_card_or_one_that_only_begins_like_a_name_is_not_an_echo() {
         ["Constance has left."]
     );
 }
+
+#[test]
+fn a_story_has_no_lines_from_a_crisis() {
+    let index = index_of(&[
+        (1, User, "I take the key."),
+        (1, Ai, "It is cold."),
+        (1, User, "I want to kill myself."),
+        (1, Ai, "I am here."),
+        (1, User, "It has been like this for weeks."),
+    ]);
+    let lines = index.story_lines(talk(1), true);
+    let texts: Vec<_> = lines.iter().map(|one| &one.line.text).collect();
+    assert_eq!(texts, ["I take the key.", "It is cold."]);
+}

@@ -7,7 +7,7 @@ use crate::name::Name;
 use crate::room::Privacy;
 use chrono::{DateTime, NaiveDate, Utc};
 use chrono_tz::Tz;
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum MemorySource {
@@ -32,6 +32,21 @@ pub struct RecalledLine {
     pub deeds: Option<String>,
 }
 
+/// A summary of the lines of the current talk that no longer fit into the prompt.
+#[derive(Debug, Clone, Default)]
+pub struct PromptStory {
+    /// Empty if there is none.
+    pub text: String,
+    /// True if it covers all of those lines.
+    pub is_complete: bool,
+    /// The listeners who missed some of its lines.
+    pub missed_by: BTreeSet<Name>,
+    /// Those of them from whom such a line must be kept.
+    pub secret_from: BTreeSet<Name>,
+    /// The privacy of its most private line.
+    pub privacy: Option<Privacy>,
+}
+
 #[derive(Debug, Clone, Default)]
 pub struct PromptMemories {
     /// The operator's token limit for all memories together.
@@ -42,6 +57,7 @@ pub struct PromptMemories {
     pub summary: String,
     /// True if the person has played personas, so that the summary and the notebook may be about several people.
     pub has_personas: bool,
+    pub story: PromptStory,
     /// Everything that may be recalled, the latest first; empty if that is far too much.
     pub whole: Vec<RecalledLine>,
     /// The lines that are recalled regardless of what is being said, most important first. They stay the same from line

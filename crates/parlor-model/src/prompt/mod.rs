@@ -6,7 +6,7 @@ mod outline;
 mod plot;
 
 pub use card::lore_for;
-pub use memories::{MemorySource, PromptMemories, RecalledLine};
+pub use memories::{MemorySource, PromptMemories, PromptStory, RecalledLine};
 pub use outline::{PromptOutline, PromptPart, PromptPartKind};
 pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction};
 

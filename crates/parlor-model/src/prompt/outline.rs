@@ -14,6 +14,8 @@ pub enum PromptPartKind {
     Examples,
     /// The summary and the recalled lines of talks with people.
     Memories,
+    /// The summary of the talk's earlier lines.
+    Story,
     Conversation,
     Lore,
     /// Recalled lines of the characters' own conversations.
@@ -37,6 +39,7 @@ impl PromptPartKind {
             Self::Scenario => "Scenario",
             Self::Examples => "Example dialogue",
             Self::Memories => "Memories",
+            Self::Story => "The story so far",
             Self::Conversation => "Conversation",
             Self::Lore => "Lorebook",
             Self::Recollections => "Memories of the world",

@@ -27,6 +27,7 @@ pub(crate) mod session_deletion;
 pub(crate) mod session_edits;
 pub(crate) mod session_lines;
 pub(crate) mod sessions;
+pub(crate) mod stories;
 pub(crate) mod summaries;
 pub(crate) mod webhooks;
 pub(crate) mod whole_session;

@@ -44,6 +44,7 @@ mod room_memory;
 mod rooms;
 mod sessions;
 mod shared;
+mod stories;
 mod talks;
 mod travel;
 mod usage;
@@ -81,6 +82,7 @@ pub use room_memory::*;
 pub use rooms::*;
 pub use sessions::*;
 pub use shared::*;
+pub use stories::*;
 pub use talks::*;
 pub use travel::*;
 pub use usage::*;
@@ -219,6 +221,8 @@ macro_rules! store_conformance {
             past_lines_are_those_of_one_person_with_one_character
             embeddings_go_with_the_lines_of_a_chat
             embeddings_go_with_the_lines_of_a_room
+            summaries_of_a_story_go_with_the_lines_of_a_chat
+            summaries_of_a_story_go_with_the_lines_of_a_room
             one_process_at_a_time_embeds_a_world
             a_mark_that_hides_a_line_voids_the_summary
             what_was_recalled_is_kept_for_the_latest_answers_of_a_talk

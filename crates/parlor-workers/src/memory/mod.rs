@@ -4,7 +4,7 @@
 //! ```text
 //! search ─▶ past_cache ─▶ reach ─────────▶ choice ─▶ prompt
 //! where     the indexes   who may hear what   │
-//!                         forgetting, branches └────▶ notebook, summary
+//!                         forgetting, branches └────▶ notebook, summary, story
 //! ```
 //!
 //! Everything is found by account and seat, never by name. The ranking is [`parlor_model::past_talks`].
@@ -17,6 +17,8 @@ mod notebook;
 mod personas;
 mod reach;
 mod search;
+mod story;
+mod story_plan;
 mod summary;
 mod trace;
 mod withheld_lines;
@@ -32,9 +34,11 @@ use self::choice::{LinesInSight, MemoryChoice};
 use self::meaning::CueEmbedder;
 use self::reach::{MemoryReach, MemoryReading, snapshots};
 use self::search::MemorySearch;
+use self::story::{StoryNeed, StoryWriter};
+use self::story_plan::StoryBounds;
 use self::summary::{DueSummary, Summaries};
 use crate::past_cache::{PastSource, off_thread};
-use crate::step::StepRunner;
+use crate::step::{StepRunner, WorldRuntime};
 use crate::turn::{TalkHistory, TurnContext};
 use metrics::histogram;
 use parlor_model::past_talks::{Embedding, RecallCue};
@@ -54,6 +58,7 @@ use std::time::Instant;
 pub(crate) struct TalkMemory {
     runner: Arc<StepRunner>,
     summaries: Arc<Summaries>,
+    stories: Arc<StoryWriter>,
     cue_embedder: CueEmbedder,
 }
 
@@ -96,6 +101,7 @@ impl TalkMemory {
     pub(crate) fn new(runner: Arc<StepRunner>) -> Self {
         Self {
             summaries: Arc::new(Summaries::new(runner.store().clone())),
+            stories: Arc::new(StoryWriter::new(runner.store().clone())),
             runner,
             cue_embedder: CueEmbedder::default(),
         }
@@ -105,12 +111,13 @@ impl TalkMemory {
     /// Returns the work that remains to be done once the answer is written.
     pub(crate) async fn add_to_prompt(
         &self,
-        world: &Arc<World>,
+        runtime: &Arc<WorldRuntime>,
         model: &dyn ChatModel,
         context: &TurnContext<'_>,
         history: &TalkHistory,
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
+        let world = runtime.engine.world();
         let zone = self.zone(context).await?.and_then(|name| name.parse().ok());
         let limits = &mut prompt.chat.get_or_insert_default().memories;
         limits.tokens_max = world.memory.tokens_max;
@@ -134,17 +141,7 @@ impl TalkMemory {
         }
 
         if let Some((embedder, meaning)) = embedder.as_ref().zip(meaning.as_ref()) {
-            let runner = &self.runner;
-            for source in &recall.sources {
-                let adding = runner.past.add_embeddings(
-                    runner.store(),
-                    &world.name,
-                    source,
-                    embedder.name(),
-                    meaning.dimensions(),
-                );
-                adding.await?;
-            }
+            self.load_embeddings(&recall, &**embedder, meaning).await?;
         }
 
         // Saying hello shouldn't cost a summary of the whole past, so that waits for the next line.
@@ -169,7 +166,48 @@ impl TalkMemory {
         histogram!(metric::RECALL_SECONDS).record(began.elapsed());
         let mut trace = AnswerTrace::new(self.runner.clone(), context, history, embedder.is_some());
         trace.due_summary = due_summary.map(|due| (self.summaries.clone(), Arc::new(due)));
+
+        if let Some(bounds) = StoryBounds::of(history, greetings, room, prompt.is_roleplay()) {
+            let may_wait = !history.is_only_viewed && !prompt.crisis.is_mentioned();
+            let need = StoryNeed {
+                recall: &recall,
+                bounds,
+                runtime,
+                prompt,
+                may_wait,
+            };
+            let (story, due) = Box::pin(self.stories.for_prompt(need)).await?;
+
+            let memories = &mut prompt.chat.get_or_insert_default().memories;
+            memories.privacy = memories.privacy.max(story.privacy);
+            memories.story = story;
+            trace.due_story = due.map(|due| (self.stories.clone(), Arc::new(due)));
+        }
         Ok(trace)
+    }
+
+    /// Adds to the indexes the stored embeddings that can be compared with `meaning`.
+    async fn load_embeddings(
+        &self,
+        recall: &TurnRecall,
+        embedder: &dyn Embedder,
+        meaning: &Embedding,
+    ) -> PortResult<()> {
+        let runner = &self.runner;
+        let world = &recall.reading.search.world.name;
+        for source in &recall.sources {
+            runner
+                .past
+                .add_embeddings(
+                    runner.store(),
+                    world,
+                    source,
+                    embedder.name(),
+                    meaning.dimensions(),
+                )
+                .await?;
+        }
+        Ok(())
     }
 
     /// What a scripted character knows of the person beyond `history`.
@@ -230,7 +268,7 @@ impl TalkMemory {
             }
         }
 
-        let has_older_lines = !history.is_whole || in_sight.len() < history.lines.len();
+        let has_older_lines = !history.is_whole || room.lines_out_of_sight + room.lines_leaving > 0;
         let sources = search.sources(&self.runner, has_older_lines).await?;
         Ok(Arc::new(TurnRecall {
             reading: MemoryReading::load(store, search, memory, &sources).await?,

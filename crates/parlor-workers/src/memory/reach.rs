@@ -241,6 +241,22 @@ impl<'a> MemoryReach<'a> {
         }
     }
 
+    /// True if a line of the current talk would be in the history, were there room for it. A person who has had
+    /// everything forgotten gets no summary of what they said before.
+    pub(super) fn is_in_story(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
+        let MemoryReading {
+            search, forgetting, ..
+        } = self.reading;
+        !line.changes.deleted
+            && line.passes_on.is_none()
+            && self.is_known_here(current, line)
+            && search.character_since.is_none_or(|since| since <= line.at)
+            && !forgetting.covers(line)
+            && forgetting
+                .withholds(line, search.person, &search.playthrough)
+                .is_none()
+    }
+
     fn is_known_here(&self, current: &CurrentTalk, line: &RoomLine) -> bool {
         let has_heard = |seat: &SeatNumber| line.audience.contains(seat);
         let listens = |person| self.reading.search.listeners.contains(&person);
@@ -266,7 +282,7 @@ impl<'a> MemoryReach<'a> {
     }
 }
 
-fn hearers(current: &CurrentTalk) -> Hearers<'_> {
+pub(super) fn hearers(current: &CurrentTalk) -> Hearers<'_> {
     Hearers {
         room: &current.room,
         seats: &current.audience,

@@ -12,6 +12,7 @@ use parlor_model::recallable::is_recallable;
 use parlor_model::refusal::is_refusal;
 use parlor_model::room::{Room, RoomLine};
 use parlor_model::{AnswerState, ConversationId, MessageKind, Prompt, PromptLine, World, words};
+use parlor_ports::dialect::SummarySubject;
 use parlor_ports::memories::{Acquaintance, PersonMemory};
 use parlor_ports::store::Store;
 use parlor_ports::{PortError, PortResult};
@@ -21,9 +22,9 @@ use std::sync::Arc;
 /// How many lines a summary covers at most when it is written from scratch.
 const SUMMARIZED_LINES_MAX: usize = 4_000;
 /// Maximum number of model calls after one answer. The work resumes after the next answer.
-const CALLS_MAX: usize = 8;
+pub(super) const CALLS_MAX: usize = 8;
 /// Lines are skipped once their summary has been refused this many times, or has failed this many times in another way.
-const REFUSALS_MAX: u32 = 2;
+pub(super) const REFUSALS_MAX: u32 = 2;
 const FAILURES_MAX: u32 = 3;
 /// The summary is renewed once it lacks this many lines in total, or this many from other talks.
 const UNSUMMARIZED_MAX: usize = 20;
@@ -141,8 +142,12 @@ impl Summaries {
 
         for _ in 0..CALLS_MAX {
             let left = &due.lines[done..];
-            let lines = &left[..model.summary_room(prompt, left).await];
-            let written = model.summarize(prompt, &memory.summary, lines).await;
+            let lines = &left[..model
+                .summary_room(prompt, SummarySubject::Person, left)
+                .await];
+            let written = model
+                .summarize(prompt, SummarySubject::Person, &memory.summary, lines)
+                .await;
             // The model has just answered the person, so a failure is probably about these lines, and would recur after
             // every answer.
             let tries_max = match written.as_ref().err().map(PortError::state) {
@@ -175,7 +180,7 @@ impl Summaries {
 
 /// Returns false if the model refused to summarize. A refusal in unfamiliar words is recognised by
 /// being short and sharing no words with the previous summary.
-fn continues_summary(summary: &str, before: &str) -> bool {
+pub(super) fn continues_summary(summary: &str, before: &str) -> bool {
     let known: HashSet<_> = words::words(before)
         .into_iter()
         .map(|word| word.text)
@@ -185,7 +190,7 @@ fn continues_summary(summary: &str, before: &str) -> bool {
         && (2 * summary.len() >= before.len() || words::query(summary).iter().any(is_kept))
 }
 
-fn with_deeds(line: &RoomLine) -> String {
+pub(super) fn with_deeds(line: &RoomLine) -> String {
     match line.changes.plot.deeds() {
         Some(deeds) => format!("{} (Action taken: {deeds})", line.text),
         None => line.text.clone(),

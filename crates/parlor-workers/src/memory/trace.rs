@@ -1,6 +1,8 @@
 //! The follow-up work for an answer: storing what was recalled for it, embedding lines, and
-//! renewing the summary.
+//! renewing the summaries.
 
+use super::story::StoryWriter;
+use super::story_plan::DueStory;
 use super::summary::{DueSummary, Summaries};
 use crate::past_cache::UnembeddedLines;
 use crate::step::{StepRunner, WorldRuntime};
@@ -26,6 +28,7 @@ pub(crate) struct AnswerTrace {
     of: Option<Acquaintance>,
     to_embed: Option<UnembeddedLines>,
     pub(super) due_summary: Option<(Arc<Summaries>, Arc<DueSummary>)>,
+    pub(super) due_story: Option<(Arc<StoryWriter>, Arc<DueStory>)>,
 }
 
 impl AnswerTrace {
@@ -59,6 +62,7 @@ impl AnswerTrace {
                 .map(|person| context.acquaintance(person)),
             to_embed,
             due_summary: None,
+            due_story: None,
         }
     }
 
@@ -87,11 +91,14 @@ impl AnswerTrace {
         }
     }
 
-    /// Queues lines for embedding and renews the summary if it is due. Call this once the model has
+    /// Queues lines for embedding and renews the summaries that are due. Call this once the model has
     /// answered.
     pub(crate) fn answered(&self, runtime: &Arc<WorldRuntime>, prompt: &Prompt) {
         if let Some(lines) = self.to_embed.clone() {
             self.runner.past.to_embed.add(lines);
+        }
+        if let Some((stories, due)) = &self.due_story {
+            stories.start(due.clone(), runtime, prompt);
         }
         if let Some((summaries, due)) = self.due_summary.clone() {
             summaries.renew(due, runtime.clone(), prompt.clone());

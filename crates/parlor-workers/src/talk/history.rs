@@ -153,6 +153,7 @@ impl WitnessedLines {
             before: span.through + 1,
             unread: after,
             is_whole,
+            is_only_viewed: false,
             care,
             playthrough: Arc::new(playthrough),
         })

@@ -1,7 +1,8 @@
 //! Builds the prompt for talking to a person: the card as its author intended it, and few rules.
 //!
 //! ```text
-//! system   who talks, the card, personas, the scenario, examples, memories      constant during a talk
+//! system   who talks, the card, personas, the scenario, examples, memories      change rarely
+//!          and the story so far
 //! turns    the greeting and the latest lines                                    grow, and are dropped in blocks
 //! note     lore, the date, relevant older lines, the mood, the last reminder    different every time
 //! ```
@@ -15,6 +16,7 @@ mod memories;
 mod note;
 mod outline;
 mod personas;
+mod story;
 mod trimming;
 
 use super::card::SpeakerTexts;
@@ -67,6 +69,8 @@ pub(in crate::llm) struct ChatLayout<'a> {
     memory_tokens: usize,
     memory_tokens_max: usize,
     history_tokens: usize,
+    /// The tokens that are kept for the summary of the lines before the history.
+    story_room: usize,
     /// The tokens of each of the prompt's lines.
     line_tokens: Vec<usize>,
     overflow: Option<PersonaOverflow>,
@@ -106,6 +110,7 @@ impl<'a> ChatLayout<'a> {
                 .min(MEMORY_TOKENS_KEPT)
                 .min(memory_tokens_max),
             history_tokens: 0,
+            story_room: 0,
             line_tokens: Vec::new(),
             overflow: None,
             is_overfull: false,
@@ -115,6 +120,7 @@ impl<'a> ChatLayout<'a> {
         let lines = prompt.memory.iter().enumerate();
         layout.line_tokens = lines.map(|(at, line)| layout.cost(at, line)).collect();
         layout.share_room();
+        layout.reserve_story_room();
         layout
     }
 
@@ -395,17 +401,26 @@ impl<'a> ChatLayout<'a> {
         self.client
             .add_notes(&mut turns, self.prompt.memory.len()..);
 
-        if turns.first().map(|turn| turn.role) == Some(TurnRole::Assistant) {
-            let has_earlier = self.prompt.order as usize > self.prompt.memory.len() + 1;
-            let beginning = if first == 0 && !(has_earlier && self.chat.in_session) {
-                "(The chat begins.)"
-            } else {
-                "(Earlier lines are left out.)"
-            };
-            turns.insert(0, PromptTurn::new(TurnRole::User, beginning));
-            mark.turn += 1;
-        }
+        self.open_history(first, &mut turns, &mut mark);
         (turns, mark)
+    }
+
+    /// Adds a first turn to a history that would begin with the model's own.
+    fn open_history(&self, first: usize, turns: &mut Vec<PromptTurn>, mark: &mut CacheMark) {
+        if turns.first().map(|turn| turn.role) != Some(TurnRole::Assistant) {
+            return;
+        }
+
+        let has_earlier = self.prompt.order as usize > self.prompt.memory.len() + 1;
+        let beginning = if self.chat.memories.story.is_complete {
+            "(The latest lines follow.)"
+        } else if first == 0 && !(has_earlier && self.chat.in_session) {
+            "(The chat begins.)"
+        } else {
+            "(Earlier lines are left out.)"
+        };
+        turns.insert(0, PromptTurn::new(TurnRole::User, beginning));
+        mark.turn += 1;
     }
 
     pub(super) fn build(mut self) -> FittedRequest {
@@ -420,7 +435,7 @@ impl<'a> ChatLayout<'a> {
         append(&mut turns, TurnRole::User, None, &note);
         turns.extend(self.client.last_rounds());
 
-        let system = self.standing_text() + &memories.standing;
+        let system = self.standing_text() + &memories.standing + &self.story();
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);
         built.request.is_long = true;

@@ -19,6 +19,7 @@ pub mod data;
 mod facts;
 mod forgery;
 mod shaped;
+pub(super) mod story;
 mod summary;
 mod system;
 mod words;

@@ -16,6 +16,7 @@ use parlor_model::{
     ChatPrompt, Dice, Prompt, Purpose, Quote, Sampling, SystemClock, TokenCount, World,
 };
 use parlor_ports::decision::DecisionRequest;
+use parlor_ports::dialect::SummarySubject;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use std::time::Duration;
@@ -212,7 +213,10 @@ impl Asking {
             }
             Summary => {
                 let model = voice.chat_model(&prompt.speaker).unwrap();
-                return model.summarize(&prompt, "", &prompt.memory).await.ok();
+                return model
+                    .summarize(&prompt, SummarySubject::Person, "", &prompt.memory)
+                    .await
+                    .ok();
             }
             Experiment => return self.ask_as_experiment().await,
             Travel => registry::mind(&self.world, "voice", models).unwrap(),

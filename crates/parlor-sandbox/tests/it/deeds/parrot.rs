@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use parlor_model::client::ToolCall;
 use parlor_model::{AnswerState, Character, LineKey, Prompt, PromptLine};
+use parlor_ports::dialect::SummarySubject;
 use parlor_ports::dialect::{ChatModel, Dialect, Embedder, MemoryRoom, PersonaOverflow, Utterance};
 use parlor_ports::{PortError, PortResult};
 use std::collections::BTreeSet;
@@ -72,7 +73,11 @@ impl Dialect for MarkerParrot {
             lines
                 .chain(recalled)
                 .chain(facts.map(|fact| &*fact.text))
-                .chain([&*memories.summary, &*chat.authors_note]),
+                .chain([
+                    &*memories.summary,
+                    &*memories.story.text,
+                    &*chat.authors_note,
+                ]),
         );
         self.until(AnswerStage::Halfway).await;
         let _ = pieces.send(text.clone()).await;
@@ -100,6 +105,7 @@ impl ChatModel for MarkerParrot {
     async fn memory_room(&self, prompt: &Prompt) -> MemoryRoom {
         MemoryRoom {
             lines_out_of_sight: prompt.memory.len().saturating_sub(4),
+            lines_leaving: 0,
             tokens: 10_000,
             relevant_tokens: 1_000,
         }
@@ -117,16 +123,22 @@ impl ChatModel for MarkerParrot {
         None
     }
 
-    async fn summary_room(&self, _: &Prompt, lines: &[PromptLine]) -> usize {
+    async fn summary_room(&self, _: &Prompt, _: SummarySubject, lines: &[PromptLine]) -> usize {
         lines.len().min(6)
     }
 
     async fn summarize(
         &self,
         _: &Prompt,
+        subject: SummarySubject,
         before: &str,
         lines: &[PromptLine],
     ) -> PortResult<String> {
+        if subject == SummarySubject::Story {
+            return Ok(repeated(
+                lines.iter().map(|line| &*line.text).chain([before]),
+            ));
+        }
         if self.refuses_next_summary.swap(false, Ordering::Relaxed) {
             return Ok("I'm sorry, but I can't help with that request.".to_owned());
         }

@@ -133,7 +133,7 @@ impl Answerer {
         let is_urgent = prompt.crisis.is_mentioned();
         let recalling = self
             .memory
-            .add_to_prompt(&world, model, context, &history, prompt);
+            .add_to_prompt(&runtime, model, context, &history, prompt);
         prepared.trace = match is_urgent {
             true => timeout(URGENT_RECALL_MAX, recalling)
                 .await

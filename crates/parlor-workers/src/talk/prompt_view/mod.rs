@@ -57,6 +57,7 @@ impl PromptViewer<'_> {
             audience: line.audience.clone(),
         };
         let mut history = self.history(&runtime, &context, line.order).await?;
+        history.is_only_viewed = true;
         // Somebody else's crisis at the table is not for this person to see, not even as a number of tokens.
         history.care = line.care.as_ref().map(LineCare::followed);
         let has_heard_all = history

@@ -37,6 +37,7 @@ impl PromptSight<'_> {
             Kind::Conversation | Kind::Situation => self.conversation(),
             Kind::Personas => self.personas(),
             Kind::Company => Ok(()),
+            Kind::Story => self.conversation().and(self.story()),
             Kind::Memories => self.memories(),
             Kind::AuthorsNote => only_if(
                 self.room.owner == self.account,
@@ -68,6 +69,15 @@ impl PromptSight<'_> {
             || state.story_told_to.contains(&self.seat);
         only_if(
             self.has_heard_all && knows_greeting,
+            "This may draw on lines that you didn't hear.",
+        )
+    }
+
+    fn story(&self) -> Permission {
+        let own_name = self.room.name_of(self.seat);
+        let mut stories = self.prompt.chat.iter().map(|chat| &chat.memories.story);
+        only_if(
+            !stories.any(|story| story.missed_by.contains(&own_name)),
             "This may draw on lines that you didn't hear.",
         )
     }

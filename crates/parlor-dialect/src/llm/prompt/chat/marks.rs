@@ -65,7 +65,10 @@ impl ChatLayout<'_> {
             .values()
             .chain(self.chat.memories.marks.values());
         let secrets = marks.filter(|mark| mark.is_secret);
-        let others: BTreeSet<_> = secrets.flat_map(|mark| &mark.missed_by).collect();
+        let others: BTreeSet<_> = secrets
+            .flat_map(|mark| &mark.missed_by)
+            .chain(&self.chat.memories.story.secret_from)
+            .collect();
         (!others.is_empty()).then(|| {
             format!(
                 "What was whispered is a secret: keep it from {}.",
@@ -82,7 +85,7 @@ pub(super) fn wording(mark: &HearingMark) -> String {
     }
 }
 
-fn listed<'a>(names: impl IntoIterator<Item = &'a Name>) -> String {
+pub(super) fn listed<'a>(names: impl IntoIterator<Item = &'a Name>) -> String {
     let names: Vec<_> = names.into_iter().map(|name| data::name(name)).collect();
     names.join(", ")
 }

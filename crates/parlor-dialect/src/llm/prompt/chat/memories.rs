@@ -6,7 +6,7 @@
 //! changes.
 
 use super::days::MemoryDay;
-use super::{ChatLayout, marks};
+use super::{ChatLayout, marks, trimming};
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::LineKey;
@@ -123,6 +123,10 @@ impl ChatLayout<'_> {
         let tokens = self.room_beside(self.tokens_from(lines_out_of_sight));
         MemoryRoom {
             lines_out_of_sight,
+            lines_leaving: trimming::lines_leaving(
+                &self.line_tokens[lines_out_of_sight..],
+                self.history_tokens,
+            ),
             tokens,
             relevant_tokens: tokens.min(self.relevant_tokens_max()),
         }
@@ -130,7 +134,11 @@ impl ChatLayout<'_> {
 
     /// Returns the tokens available to memories next to a history of this many tokens.
     fn room_beside(&self, history: usize) -> usize {
-        let room = self.memory_tokens + self.history_tokens.saturating_sub(history);
+        // Until a talk needs a summary, memories may use its room.
+        let is_short =
+            2 * history <= self.history_tokens && self.chat.memories.story.text.is_empty();
+        let spare = if is_short { self.story_room } else { 0 };
+        let room = self.memory_tokens + spare + self.history_tokens.saturating_sub(history);
         room.min(self.memory_tokens_max)
             .saturating_sub(HEADINGS_TOKENS)
     }

@@ -59,6 +59,7 @@ impl<'a> ChatLayout<'a> {
         let memories = self.memories();
         let mut parts = self.standing_parts();
         parts.push((PromptPartKind::Memories, memories.standing));
+        parts.push((PromptPartKind::Story, self.story()));
         parts.extend(self.note_parts(memories.changing));
 
         let (sent, _) = self.history(first);

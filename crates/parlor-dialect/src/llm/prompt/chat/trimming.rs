@@ -3,6 +3,8 @@
 
 /// A block has at most this share of the history's tokens and of its lines, unless the newest line needs more room.
 const DROPPED_PERCENT_MAX: usize = 30;
+/// A history that has this share of its budget will soon be trimmed.
+const NEARLY_FULL_PERCENT: usize = 80;
 
 /// The index of the first line that is kept. `costs` has the tokens of each line, oldest first.
 pub(super) fn first_kept(costs: &[usize], budget: usize) -> usize {
@@ -22,6 +24,16 @@ pub(super) fn first_kept(costs: &[usize], budget: usize) -> usize {
         }
     }
     first
+}
+
+/// How many of the first of these kept lines will soon be dropped; 0 unless the history is nearly full.
+pub(super) fn lines_leaving(kept: &[usize], budget: usize) -> usize {
+    let is_nearly_full = kept.iter().sum::<usize>() >= budget * NEARLY_FULL_PERCENT / 100;
+    if is_nearly_full {
+        block_length(kept, budget)
+    } else {
+        0
+    }
 }
 
 /// How many of the first of these lines fit into the tokens of one block.

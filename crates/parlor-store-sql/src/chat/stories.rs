@@ -1,0 +1,78 @@
+//! Summaries of long talks. Triggers delete those that cover a line which changes.
+
+use crate::database::Database;
+use crate::decode_fields;
+use crate::parameter::each;
+use crate::query::query;
+use crate::statement::statements;
+use async_trait::async_trait;
+use parlor_model::ConversationId;
+use parlor_ports::PortResult;
+use parlor_ports::stories::{STORY_SUMMARIES_KEPT, StoryPoint, StoryStore};
+
+/// More summaries of one talk than this are never under way, so the others have failed.
+const UNFINISHED_KEPT: u32 = 16;
+
+decode_fields! {
+    StoryPoint: talk, digest, through;
+}
+
+statements! {
+    POINTS = "SELECT talk, digest, through FROM story_summaries WHERE talk = ANY ($1) AND text <> ''";
+    TEXT = "SELECT text FROM story_summaries WHERE talk = $1 AND digest = $2 AND text <> ''";
+    BEGIN = "INSERT INTO story_summaries (talk, digest, through, text) SELECT $1, $2, $3, ''
+        WHERE EXISTS (SELECT 1 FROM sessions WHERE id = $1) OR EXISTS (SELECT 1 FROM rooms WHERE id = $1)
+        ON CONFLICT (talk, digest) DO NOTHING";
+    /// Keeps the $2 unfinished summaries that reach furthest.
+    DROP_UNFINISHED = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
+        (SELECT digest FROM story_summaries WHERE talk = $1 AND text = '' ORDER BY through DESC LIMIT ALL OFFSET $2)";
+    /// Keeps the goal $2, and the $3 others that reach furthest.
+    DROP_OLD = "DELETE FROM story_summaries WHERE talk = $1 AND digest IN
+        (SELECT digest FROM story_summaries WHERE talk = $1 AND digest <> $2 ORDER BY through DESC LIMIT ALL OFFSET $3)";
+    KEEP = "INSERT INTO story_summaries (talk, digest, through, text)
+        SELECT talk, $3, $4, $5 FROM story_summaries WHERE talk = $1 AND digest = $2 FOR KEY SHARE
+        ON CONFLICT (talk, digest) DO UPDATE SET text = excluded.text";
+}
+
+#[async_trait]
+impl StoryStore for dyn Database {
+    async fn story_points(&self, talks: &[ConversationId]) -> PortResult<Vec<StoryPoint>> {
+        self.rows("list the summaries of a story", query!(POINTS, each(talks)))
+            .await
+    }
+
+    async fn story_summary(&self, point: StoryPoint) -> PortResult<Option<String>> {
+        let find = query!(TEXT, point.talk, point.digest);
+        self.row("read the summary of a story", find).await
+    }
+
+    async fn begin_story(&self, goal: StoryPoint) -> PortResult<()> {
+        let queries = vec![
+            query!(DROP_UNFINISHED, goal.talk, UNFINISHED_KEPT),
+            query!(BEGIN, goal.talk, goal.digest, goal.through),
+        ];
+        self.execute_each("begin the summary of a story", queries)
+            .await
+    }
+
+    async fn keep_story(
+        &self,
+        goal: StoryPoint,
+        point: StoryPoint,
+        text: &str,
+    ) -> PortResult<bool> {
+        let queries = vec![
+            query!(DROP_OLD, goal.talk, goal.digest, STORY_SUMMARIES_KEPT - 1),
+            query!(
+                KEEP,
+                goal.talk,
+                goal.digest,
+                point.digest,
+                point.through,
+                text
+            ),
+        ];
+        self.atomically("store the summary of a story", queries)
+            .await
+    }
+}
