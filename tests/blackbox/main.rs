@@ -89,6 +89,7 @@ mod service;
 mod shapes;
 mod slips;
 mod stored;
+mod story;
 mod talks;
 mod teaching;
 mod top;
