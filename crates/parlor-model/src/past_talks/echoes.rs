@@ -160,7 +160,8 @@ impl<'a> EchoSearch<'a> {
         let later_answers = self.lines().filter(|(talk, one)| {
             // Narration is written by a game, and shares words with a line without drawing on it.
             let is_answer = one.line.role == SpeakerRole::Ai && !one.line.is_narration();
-            is_answer && one.line.at >= earliest && self.stays(*talk, one)
+            // An answer that is withheld already counts too, since its mark may be deleted with somebody's account.
+            is_answer && one.line.at >= earliest && self.remains(*talk, one)
         });
         later_answers
             .filter_map(|(talk, one)| {
@@ -241,8 +242,8 @@ impl<'a> EchoSearch<'a> {
         }
     }
 
-    fn stays(&self, talk: ConversationId, one: &IndexedLine) -> bool {
-        !self.is_taken_back(talk, one) && !one.line.changes.deleted && !(self.is_gone)(&one.line)
+    fn remains(&self, talk: ConversationId, one: &IndexedLine) -> bool {
+        !self.is_taken_back(talk, one) && !one.line.changes.deleted
     }
 
     /// The lost terms that nobody had used before.
@@ -266,7 +267,10 @@ impl<'a> EchoSearch<'a> {
             for (talk, one) in self.lines_with(word.term) {
                 if one.line.at < word.source.at {
                     is_new &= (self.is_gone)(&one.line);
-                } else if one.line.role == SpeakerRole::User && self.stays(talk, one) {
+                } else if one.line.role == SpeakerRole::User
+                    && self.remains(talk, one)
+                    && !(self.is_gone)(&one.line)
+                {
                     let first = word.said_again_at.get_or_insert(one.line.at);
                     *first = one.line.at.min(*first);
                 }
