@@ -68,7 +68,7 @@ async fn an_imported_chat_is_history(setting: Setting) {
     );
     assert!(!prompt.contains("Mind the cat."), "{prompt}");
 
-    let later = OwnTalk::begin(api, &ann, "session", "orla", json!({})).await;
+    let later = OwnTalk::begin(api, &ann, "session", "orla", json!({ "date": "real" })).await;
     later.say("What is my boat called?").await;
     let prompt = chat.last_prompt();
     assert!(

@@ -95,6 +95,8 @@ pub struct StoryCalendar {
     pub changes: Vec<DateChange>,
     /// True if nobody has chosen `first`, and characters are told it only through a macro.
     pub begins_undated: bool,
+    /// True if it has dates that were made up for one talk, and say nothing about the others.
+    pub is_of_one_talk: bool,
 }
 
 impl StoryCalendar {
@@ -121,13 +123,13 @@ impl StoryCalendar {
         }
     }
 
-    /// Lets the dates that were chosen for a talk override this calendar, from the time `start` on.
-    pub fn follow(&mut self, dates: &[TalkDate], start: DateTime<Utc>) {
+    /// Lets the dates that were chosen for a talk override this calendar.
+    pub fn follow(&mut self, dates: &[TalkDate]) {
         let world = self.clone();
         for chosen in dates {
-            let at = chosen
-                .after
-                .map_or(start, |after| after + TimeDelta::microseconds(1));
+            let at = chosen.after.map_or(DateTime::<Utc>::MIN_UTC, |after| {
+                after + TimeDelta::microseconds(1)
+            });
             let period = world.period_at(at);
             let date = chosen
                 .date
@@ -135,12 +137,20 @@ impl StoryCalendar {
                 .unwrap_or(world.date_of(period))
                 .clone();
 
+            self.is_of_one_talk |= chosen
+                .date
+                .as_ref()
+                .is_some_and(|date| *date != StoryDate::Real);
             self.changes.retain(|change| change.at < at);
             self.changes.push(DateChange { at, date });
             if chosen.date.is_none() {
                 self.changes.extend_from_slice(&world.changes[period..]);
             }
         }
+    }
+
+    pub fn date_at(&self, at: DateTime<Utc>) -> &StoryDate {
+        self.date_of(self.period_at(at))
     }
 
     pub fn today(&self) -> &StoryDate {
@@ -182,11 +192,10 @@ mod tests {
             after: Some(at(30)),
             date: None,
         };
-        calendar.follow(&[chosen, removed], at(10));
+        calendar.follow(&[chosen, removed]);
 
-        let dates = [5, 10, 30, 31, 40]
-            .map(|second| calendar.date_of(calendar.period_at(at(second))).to_string());
-        assert_eq!(dates, ["real", "Yule", "Yule", "spring", "summer"]);
+        let dates = [10, 30, 31, 40].map(|second| calendar.date_at(at(second)).to_string());
+        assert_eq!(dates, ["Yule", "Yule", "spring", "summer"]);
     }
 
     #[test]

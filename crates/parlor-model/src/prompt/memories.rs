@@ -28,6 +28,8 @@ pub struct RecalledLine {
     /// The line's text, or an excerpt if the line is long.
     pub text: String,
     pub is_narration: bool,
+    /// True if it was said in the talk that the prompt is for.
+    pub is_from_here: bool,
     /// The actions that its speaker took with it, in words.
     pub deeds: Option<String>,
 }

@@ -101,6 +101,13 @@ pub struct PromptPersona {
     pub description: String,
 }
 
+/// Something that happened between two lines of a talk.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PromptNarration {
+    pub text: String,
+    pub at: DateTime<Utc>,
+}
+
 /// The extra parts of a prompt for a line addressed to a person.
 #[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
@@ -119,7 +126,7 @@ pub struct ChatPrompt {
     /// When each line of [`Prompt::memory`] was said, by index. A greeting has no time.
     pub times: BTreeMap<usize, DateTime<Utc>>,
     /// The narration that came before each line of [`Prompt::memory`], by index and oldest first.
-    pub narration: BTreeMap<usize, Vec<String>>,
+    pub narration: BTreeMap<usize, Vec<PromptNarration>>,
     /// The personas of the people who will hear the line.
     pub personas: Vec<PromptPersona>,
     /// The other characters at the table, each with what everybody knows of them.

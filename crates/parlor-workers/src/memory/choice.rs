@@ -224,6 +224,7 @@ impl MemoryChoice<'_> {
             other_persona: self.reach.other_persona(found),
             at: found.indexed.line.said_at(),
             text,
+            is_from_here: found.talk.id == self.in_sight.talk,
             is_narration: found.indexed.line.is_narration(),
             deeds: found.indexed.line.changes.plot.deeds(),
         }

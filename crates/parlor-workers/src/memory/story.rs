@@ -110,9 +110,15 @@ impl StoryWriter {
 
         let stored = self.store.story_points(&talks).await?;
         let bounds = need.bounds;
+        let calendar = need
+            .prompt
+            .chat
+            .as_ref()
+            .map(|chat| chat.calendar.clone())
+            .unwrap_or_default();
         need.recall
             .look(None, move |choice| {
-                StoryPlan::of(choice.reach, bounds, &stored)
+                StoryPlan::of(choice.reach, bounds, &calendar, &stored)
             })
             .await
     }

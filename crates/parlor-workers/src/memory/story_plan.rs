@@ -11,6 +11,7 @@ use foldhash::HashMap;
 use parlor_model::past_talks::StoryDigest;
 use parlor_model::prompt::PromptStory;
 use parlor_model::room::{Room, RoomLine};
+use parlor_model::story_date::{StoryCalendar, StoryDate};
 use parlor_model::{MessageKind, Name, PromptLine};
 use parlor_ports::dialect::MemoryRoom;
 use parlor_ports::stories::StoryPoint;
@@ -89,7 +90,12 @@ enum StoryWords<'a> {
 }
 
 impl StoryPlan {
-    pub(super) fn of(reach: &MemoryReach<'_>, bounds: StoryBounds, stored: &[StoryPoint]) -> Self {
+    pub(super) fn of(
+        reach: &MemoryReach<'_>,
+        bounds: StoryBounds,
+        calendar: &StoryCalendar,
+        stored: &[StoryPoint],
+    ) -> Self {
         let Some(current) = &reach.reading.search.current_talk else {
             return Self::default();
         };
@@ -118,7 +124,7 @@ impl StoryPlan {
             story: hearing_of(current, &steps[..usable.map_or(0, |(count, _)| *count)]),
             has_gap: covered < hidden,
             due: (covered < soon_hidden)
-                .then(|| DueStory::of(&current.room, base, &steps[covered..goal])),
+                .then(|| DueStory::of(&current.room, calendar, base, &steps[covered..goal])),
         }
     }
 }
@@ -193,7 +199,12 @@ fn hearing_of(current: &CurrentTalk, steps: &[StoryStep<'_>]) -> PromptStory {
 }
 
 impl DueStory {
-    fn of(room: &Room, base: Option<StoryPoint>, steps: &[StoryStep<'_>]) -> Self {
+    fn of(
+        room: &Room,
+        calendar: &StoryCalendar,
+        base: Option<StoryPoint>,
+        steps: &[StoryStep<'_>],
+    ) -> Self {
         let mut bytes = 0;
         let (mut lines, mut points): (Vec<_>, Vec<_>) = steps
             .iter()
@@ -208,6 +219,7 @@ impl DueStory {
 
         lines.reverse();
         points.reverse();
+        add_dates(&mut lines, &steps[steps.len() - points.len()..], calendar);
         Self {
             base,
             lines,
@@ -217,6 +229,20 @@ impl DueStory {
 
     pub(super) fn goal(&self) -> StoryPoint {
         self.points[self.points.len() - 1]
+    }
+}
+
+/// Writes the story's date before the first line of each of its days.
+fn add_dates(lines: &mut [PromptLine], steps: &[StoryStep<'_>], calendar: &StoryCalendar) {
+    let mut latest = None;
+    for (line, step) in lines.iter_mut().zip(steps) {
+        if let StoryWords::Line(said) = step.words
+            && let date @ (StoryDate::Day(_) | StoryDate::Words(_)) =
+                calendar.date_at(said.said_at())
+            && latest.replace(date) != Some(date)
+        {
+            line.text = format!("(on {date}) {}", line.text);
+        }
     }
 }
 

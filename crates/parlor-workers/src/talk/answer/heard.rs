@@ -7,7 +7,6 @@ use parlor_engine::treatment::Treatment;
 use parlor_model::recall::Reminder;
 use parlor_model::room::SeatNumber;
 use parlor_model::story_date::StoryCalendar;
-use parlor_model::world::Style;
 use parlor_model::{
     Character, ChatPrompt, ConversationId, Dice, LineCare, MessageKind, Name, Prompt, PromptLine,
     Purpose, World,
@@ -97,11 +96,7 @@ impl HeardTalk<'_> {
                 crisis_phrases: Some(world.crisis_phrases.clone()),
                 calendar: StoryCalendar {
                     first: world.plot.date.clone(),
-                    changes: Vec::new(),
-                    // A card has a time of its own, which today's date would contradict.
-                    begins_undated: !world.plot.is_date_chosen
-                        && self.me.card.is_some()
-                        && self.me.style == Style::Roleplay,
+                    ..StoryCalendar::default()
                 },
                 ..ChatPrompt::default()
             })),

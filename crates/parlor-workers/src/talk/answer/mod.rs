@@ -86,7 +86,7 @@ impl Answerer {
             prompt.chat.get_or_insert_default().company = context.company(&runtime, dice);
         }
         let chat = prompt.chat.get_or_insert_default();
-        context.set_dates(&mut chat.calendar, &history);
+        context.set_dates(&mut chat.calendar, &world, &history);
         chat.personas = self.personas(context).await?;
         prompt.lore = lore_for(&prompt);
         let verdict = self

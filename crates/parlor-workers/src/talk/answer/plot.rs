@@ -8,6 +8,7 @@ use parlor_engine::plot::{
     FactMind, PlayerCase, PlotListener, PlotOutlook, PlotTurn, TellingScene, retold_in,
 };
 use parlor_model::plot::{CaseLine, FactBook, LinePlot};
+use parlor_model::prompt::PromptNarration;
 use parlor_model::room::{Room, RoomLine, SeatNumber};
 use parlor_model::world::PeopleMemory;
 use parlor_model::{
@@ -94,7 +95,10 @@ pub(super) fn place_narration(prompt: &mut Prompt, lines: &[RoomLine], narration
             chat.narration
                 .entry(greetings + place)
                 .or_default()
-                .push(event.text.clone());
+                .push(PromptNarration {
+                    text: event.text.clone(),
+                    at: event.said_at(),
+                });
         }
     }
 }

@@ -3,14 +3,14 @@
 use super::heard::{AudibleLine, HeardTalk};
 use crate::step::WorldRuntime;
 use crate::turn::{TalkHistory, TurnContext, character_at};
-use chrono::DateTime;
 use parlor_engine::rooms::RoomRules;
 use parlor_model::card::MacroValues;
 use parlor_model::care::CareLevel;
 use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::story_date::StoryCalendar;
-use parlor_model::{ChatTask, Dice, Prompt, Purpose, SpeakerRole};
+use parlor_model::world::Style;
+use parlor_model::{ChatTask, Dice, Prompt, Purpose, SpeakerRole, World};
 
 impl TurnContext<'_> {
     /// The greeting comes before the first line, since people see it there and answer it.
@@ -97,14 +97,21 @@ impl TurnContext<'_> {
     }
 
     /// Adds the dates that a game has set, and those that were chosen for this talk.
-    pub(super) fn set_dates(&self, calendar: &mut StoryCalendar, history: &TalkHistory) {
-        // A branch has lines from before it was created.
-        let start = match self.room.state.branched_from.is_empty() {
-            true => self.room.created_at,
-            false => DateTime::UNIX_EPOCH,
-        };
+    pub(super) fn set_dates(
+        &self,
+        calendar: &mut StoryCalendar,
+        world: &World,
+        history: &TalkHistory,
+    ) {
+        // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
+        let has_card = self
+            .room
+            .seated()
+            .filter_map(|member| world.character(&member.character.as_ref()?.slug))
+            .any(|one| one.card.is_some() && one.style == Style::Roleplay);
+        calendar.begins_undated = has_card && !world.plot.is_date_chosen;
         calendar.changes.clone_from(&history.playthrough.dates);
-        calendar.follow(&self.room.state.options.dates, start);
+        calendar.follow(&self.room.state.options.dates);
     }
 
     /// The other characters at the table.

@@ -3,9 +3,18 @@
 use super::ChatLayout;
 use crate::llm::prompt::{data, words};
 use chrono::{DateTime, NaiveDate, Utc};
+use parlor_model::prompt::RecalledLine;
 use parlor_model::story_date::StoryDate;
 
-/// The memories that share a heading. Earlier days sort first, even if the story has gone back in time.
+/// The memories that share a heading.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct MemoryGroup {
+    /// `None` for other talks, if the story's dates don't apply to them.
+    day: Option<MemoryDay>,
+    is_from_here: bool,
+}
+
+/// A day of the story. Earlier days sort first, even if the story has gone back in time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct MemoryDay {
     /// How often the story's date had been changed by then.
@@ -56,7 +65,25 @@ impl ChatLayout<'_> {
         }
     }
 
-    pub(super) fn heading_of(&self, day: MemoryDay) -> String {
+    pub(super) fn group_of(&self, line: &RecalledLine) -> MemoryGroup {
+        let calendar = &self.chat.calendar;
+        let is_undated =
+            calendar.is_of_one_talk || calendar.begins_undated && calendar.period_at(line.at) == 0;
+        MemoryGroup {
+            day: (line.is_from_here || !is_undated).then(|| self.day_of(line.at)),
+            is_from_here: line.is_from_here,
+        }
+    }
+
+    pub(super) fn heading_of(&self, group: MemoryGroup) -> String {
+        match group.day {
+            None => "Outside this talk:".to_owned(),
+            Some(day) if group.is_from_here => format!("In this talk. {}", self.day_heading(day)),
+            Some(day) => self.day_heading(day),
+        }
+    }
+
+    fn day_heading(&self, day: MemoryDay) -> String {
         let calendar = &self.chat.calendar;
         let today = match calendar.today() {
             StoryDate::Real => self

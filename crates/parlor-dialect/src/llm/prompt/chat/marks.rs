@@ -6,7 +6,7 @@ use crate::llm::prompt::forgery::{NOT_HEARD_BY, WHISPERS_TO};
 use crate::llm::prompt::{LABEL_TOKENS, data};
 use crate::llm::tokens::estimate;
 use parlor_model::Name;
-use parlor_model::prompt::HearingMark;
+use parlor_model::prompt::{HearingMark, PromptNarration};
 use std::collections::BTreeSet;
 
 /// The narration between two lines takes at most 1/n of the context. Earlier events are left to the facts.
@@ -30,20 +30,37 @@ impl ChatLayout<'_> {
 
     /// The note that stands between the line with this index and the one before it.
     pub(super) fn interlude_before(&self, index: usize) -> Option<String> {
-        let events = self
-            .narration_before(index)
+        let events = self.narration_before(index);
+        let mut rows: Vec<_> = events
             .iter()
-            .map(|event| format!("This happens: \"{}\"", data::quoted(event, &self.names)));
-        let rows: Vec<_> = self
-            .date_change_before(index)
-            .into_iter()
-            .chain(events)
+            .map(|event| {
+                format!(
+                    "This happens: \"{}\"",
+                    data::quoted(&event.text, &self.names)
+                )
+            })
             .collect();
+
+        if let Some(change) = self.date_change_before(index) {
+            let new_day = self.chat.times.get(&index).map(|at| self.day_of(*at));
+            let place = events.partition_point(|event| Some(self.day_of(event.at)) < new_day);
+            rows.insert(place, change);
+        }
         (!rows.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", rows.join("\n")))
     }
 
+    /// The texts of the narration in a history that begins with the line `first`.
+    pub(super) fn narration_from(&self, first: usize) -> Vec<&String> {
+        self.chat
+            .narration
+            .range(first..)
+            .flat_map(|(index, _)| self.narration_before(*index))
+            .map(|event| &event.text)
+            .collect()
+    }
+
     /// The latest narration before the line with this index, oldest first.
-    pub(super) fn narration_before(&self, index: usize) -> &[String] {
+    fn narration_before(&self, index: usize) -> &[PromptNarration] {
         let events = self
             .chat
             .narration
@@ -51,7 +68,7 @@ impl ChatLayout<'_> {
             .map_or(&[][..], Vec::as_slice);
         let mut tokens = 0;
         let too_early = events.iter().rposition(|event| {
-            tokens += LABEL_TOKENS + estimate(event);
+            tokens += LABEL_TOKENS + estimate(&event.text);
             tokens > self.limits.context_tokens_max as usize / NARRATION_SHARE
         });
         &events[too_early.map_or(0, |place| place + 1)..]

@@ -5,7 +5,7 @@
 //! so its share is limited. The system text yields room to a growing history in a few large steps, so that it rarely
 //! changes.
 
-use super::days::MemoryDay;
+use super::days::MemoryGroup;
 use super::{ChatLayout, marks, trimming};
 use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
@@ -40,7 +40,7 @@ pub(in crate::llm) struct FittedMemories {
 /// Lines grouped by the day on which they were said.
 struct DatedLines<'a> {
     layout: &'a ChatLayout<'a>,
-    days: BTreeMap<MemoryDay, Vec<(&'a RecalledLine, String)>>,
+    days: BTreeMap<MemoryGroup, Vec<(&'a RecalledLine, String)>>,
     tokens: usize,
 }
 
@@ -55,8 +55,12 @@ impl<'a> DatedLines<'a> {
 
     /// Adds lines in order, and stops at the first that doesn't fit in `room`. Returns false if it stopped early.
     fn fill(&mut self, lines: impl IntoIterator<Item = &'a RecalledLine>, room: usize) -> bool {
-        lines.into_iter().all(|line| {
-            let day = self.layout.day_of(line.at);
+        let told = self.layout.narration_from(self.layout.lines_out_of_sight());
+        let is_told = |line: &RecalledLine| {
+            line.is_narration && line.is_from_here && told.contains(&&line.text)
+        };
+        lines.into_iter().filter(|line| !is_told(line)).all(|line| {
+            let day = self.layout.group_of(line);
             let heading = if self.days.contains_key(&day) {
                 0
             } else {

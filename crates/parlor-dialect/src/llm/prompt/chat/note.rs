@@ -23,14 +23,10 @@ pub(super) const GROUP_CUE_TOKENS: usize = 80;
 impl ChatLayout<'_> {
     /// The facts, without the narration that a history which begins with the line `first` has in its place.
     fn facts(&self, first: usize) -> Vec<String> {
-        let places = self.chat.narration.range(first..);
-        let told: Vec<_> = places
-            .flat_map(|(index, _)| self.narration_before(*index))
-            .collect();
         facts::rows(
             self.prompt,
             &self.names,
-            &told,
+            &self.narration_from(first),
             self.limits.context_tokens_max as usize / FACTS_SHARE,
         )
     }
