@@ -131,6 +131,8 @@ pub struct ChatPrompt {
     pub personas: Vec<PromptPersona>,
     /// The other characters at the table, each with what everybody knows of them.
     pub company: Vec<PromptPersona>,
+    /// True if the line will be whispered.
+    pub is_whisper: bool,
     /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
     pub answered: Option<usize>,
     pub memories: PromptMemories,

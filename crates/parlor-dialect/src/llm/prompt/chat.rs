@@ -315,11 +315,14 @@ impl<'a> ChatLayout<'a> {
     fn instruction(&self) -> String {
         let prompt = self.prompt;
         let me = &self.me;
-        let others = prompt
-            .present
-            .iter()
-            .filter(|name| **name != prompt.speaker.name);
-        let others: Vec<_> = others.map(|name| data::name(name)).collect();
+        let mut others: Vec<_> = self.chat.company.iter().map(|other| &other.name).collect();
+        for name in &prompt.present {
+            if *name != prompt.speaker.name && !others.contains(&name) {
+                others.push(name);
+            }
+        }
+        let others: Vec<_> = others.into_iter().map(|name| data::name(name)).collect();
+
         // Whom a line in a room addresses changes from turn to turn, so that is said in the note.
         let mut text = if others.len() > 1 {
             format!(

@@ -71,6 +71,7 @@ impl TurnContext<'_> {
         let chat = prompt.chat.get_or_insert_default();
         chat.task = self.turn.task.clone();
         chat.in_session = true;
+        chat.is_whisper = self.turn.whisper;
         chat.reply_length = state.options.reply_length;
         chat.greeting = (!state.joined_in).then_some(state.options.greeting);
         if let Some((note, _)) = self.room.note_for(&self.audience) {

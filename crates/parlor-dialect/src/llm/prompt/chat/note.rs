@@ -82,6 +82,9 @@ impl ChatLayout<'_> {
         parts.extend(mood.into_iter().chain(bond).map(situation));
         parts.extend(self.secrecy_rule().map(situation));
         parts.extend(self.cue().map(situation));
+        if self.chat.is_whisper {
+            parts.push(situation(format!("You whisper your reply to {whom}.")));
+        }
         if !prompt.form().is_some_and(ReplyForm::needs_model) {
             parts.push((PromptPartKind::Reminder, self.reminder()));
         }
