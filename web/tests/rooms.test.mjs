@@ -97,6 +97,38 @@ test('two people share a room, and each gets only what they were there to hear',
   await Promise.all([ann, bob].map((page) => page.context().close()));
 });
 
+test('the chosen character answers aloud and goes on, until they are sent away', async () => {
+  const page = await newcomer(browser, server, PHONE);
+  const answersOf = (name) => page.locator('li.line.said.ai .from', { hasText: name });
+  await press(page, 'A table for several');
+  await page.getByRole('checkbox', { name: /^Ross/ }).check();
+  await page.getByRole('checkbox', { name: /^Rachel/ }).check();
+  const sent = [];
+  page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => sent.push(JSON.parse(payload))));
+  await press(page, 'Sit down together');
+  await seated(page);
+
+  await page.getByRole('radio', { name: 'Rachel' }).check();
+  await say(page, 'Is there any coffee?');
+  await said(page, 'coffee').getByText('to Rachel').waitFor();
+  await answersOf('Rachel').first().waitFor();
+  assert.doesNotMatch(await said(page, 'coffee').textContent(), /whisper|heard/i);
+
+  await page.getByRole('radio', { name: 'Rachel' }).press('ArrowLeft');
+  await page.getByLabel('Say something to Ross').waitFor();
+  // The button is disabled whenever a character begins another line.
+  await until('a request to go on', () => press(page, 'Go on').then(() => sent.length > 1));
+  assert.deepEqual(sent[1], { content: '', to: [sent[0].to[0] - 1] });
+  await answersOf('Ross').first().waitFor();
+
+  await press(page, 'Seats and invitation');
+  await press(page, 'Send away Ross');
+  await press(page, 'Close');
+  await page.getByRole('radio', { name: 'Anyone', checked: true }).waitFor();
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});
+
 test('open pages drop the lines of a deleted account, and an invitation link that a removal has revoked', async () => {
   const ann = await newcomer(browser, server, { reducedMotion: 'reduce' });
   await press(ann, 'A table for several');

@@ -28,10 +28,12 @@ export interface UnsentLine {
   content: string;
   /** The seats of the only members who should hear it. */
   whisper?: readonly number[];
+  /** The seats of those who should answer a line that is said aloud. */
+  to?: readonly number[];
 }
 
 /** An empty line asks a character to go on. It is neither stored nor echoed. */
-type EmptyLine = { content: '' };
+type EmptyLine = { content: ''; to?: readonly number[] };
 
 export type SentFrame = UnsentLine | EmptyLine | Command | { type: 'stop' } | { type: 'leave' | 'return'; who?: number };
 

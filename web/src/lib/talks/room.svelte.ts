@@ -3,7 +3,7 @@
 import { to } from '../route';
 import { loadDraft, saveDraft } from '../you/drafts';
 import type { Details, DetailChanges } from './details';
-import type { Frame } from './frames';
+import type { Frame, UnsentLine } from './frames';
 import { renamed, type TalkLine, type WireLine } from './lines';
 import { invitationLinks, type Member, newRooms, type Room, rooms } from './rooms';
 import { type Action, Talk } from './talk.svelte';
@@ -15,6 +15,8 @@ export class RoomTalk extends Talk {
   room = $state.raw<Room | null>(null);
   /** It has just become a room, and its owner has said nothing since. */
   wasChat = $state(false);
+  /** The seat of the character whom this person has chosen to answer; null leaves it to the server. */
+  answerer = $state<number | null>(null);
 
   /** Characters have just spoken among themselves, and may go on. */
   #chatters = $state(false);
@@ -50,6 +52,11 @@ export class RoomTalk extends Talk {
 
   get you(): Member | null {
     return this.memberAt(this.room?.you) ?? null;
+  }
+
+  /** The characters who can be chosen to answer. With only one other member there is no choice. */
+  get answerers(): readonly Member[] {
+    return this.members.length > 2 ? this.members.filter(({ role, present }) => role === 'ai' && present) : [];
   }
 
   get isAway(): boolean {
@@ -121,6 +128,10 @@ export class RoomTalk extends Talk {
     return this.isOwner || this.lines.findLast(({ order, role }) => order < line.order && role === 'user')?.seating?.seat === this.room?.you;
   }
 
+  protected override addressing(): Pick<UnsentLine, 'to'> {
+    return this.answerer === null ? {} : { to: [this.answerer] };
+  }
+
   protected override async prepare(): Promise<void> {
     this.room = await rooms.get(this.id);
   }
@@ -147,6 +158,7 @@ export class RoomTalk extends Talk {
   #seat(members: Member[]): void {
     this.lines = renamed(this.lines, this.members, members);
     if (this.room) this.room = { ...this.room, members };
+    if (!this.answerers.some(({ seat }) => seat === this.answerer)) this.answerer = null;
     // The end of that line will never arrive.
     if (!this.you?.present || !this.memberAt(this.typing?.seat)?.present) this.typing = null;
   }

@@ -150,14 +150,14 @@ export abstract class Talk {
   /** Says or whispers it, now or when the connection is back. */
   say(content: string): void {
     this.failure = this.trouble = null;
-    this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? {} : { whisper: this.whisper }) }];
+    this.unsent = [...this.unsent, { id: uuid(), content, ...(this.whisper === null ? this.addressing() : { whisper: this.whisper }) }];
     this.open();
     if (this.unsent.length === 1) this.#sendFirst();
   }
 
   /** Asks a character for a further line. */
   goOn(): void {
-    this.send({ content: '' });
+    this.send({ content: '', ...this.addressing() });
   }
 
   /** The result is sent to everybody present. */
@@ -187,6 +187,11 @@ export abstract class Talk {
   protected send(frame: SentFrame): void {
     this.failure = this.trouble = null;
     this.#connection?.send(frame);
+  }
+
+  /** The fields that tell the server who should answer a line that is said aloud. */
+  protected addressing(): Pick<UnsentLine, 'to'> {
+    return {};
   }
 
   /** Loads anything else that is needed before the talk is shown. */

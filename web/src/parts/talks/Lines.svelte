@@ -135,8 +135,8 @@
     {/if}
   {/snippet}
   {#snippet ending()}
-    {#each talk.unsent as { id, content, whisper } (id)}
-      <Line by="own" name="You" {isMixed} to={namesAt(whisper)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
+    {#each talk.unsent as { id, content, whisper, to } (id)}
+      <Line by="own" name="You" {isMixed} to={namesAt(whisper ?? to)} isWhisper={whisper !== undefined} text={content} stage="unsent">on its way</Line>
     {/each}
     {#if trouble}
       <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>

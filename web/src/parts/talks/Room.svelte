@@ -28,6 +28,7 @@
   import RoomHead from './RoomHead.svelte';
   import SeatsPanel from './seats/SeatsPanel.svelte';
   import TableTools from './seats/TableTools.svelte';
+  import WhoAnswers from './seats/WhoAnswers.svelte';
   import TalkTools from './TalkTools.svelte';
 
   interface Props {
@@ -57,7 +58,7 @@
   const acquaintance = $derived(characterId === null ? null : new Acquaintance(characterId));
   const whisperedTo = $derived(table?.members.filter(({ seat }) => talk.whisper?.includes(seat)) ?? []);
   const label = $derived.by(() => {
-    if (talk.whisper === null) return table?.isAway ? 'Say something, and you are back' : `Say something to ${company.name}`;
+    if (talk.whisper === null) return table?.isAway ? 'Say something, and you are back' : `Say something to ${table?.memberAt(table.answerer)?.name ?? company.name}`;
     return whisperedTo.length === 0 ? 'Choose whom to whisper to' : `Whisper to ${names(whisperedTo.map(({ name }) => name))}`;
   });
   const isHeld = $derived((talk.whisper !== null && whisperedTo.length === 0) || me.account?.guest?.linesLeft === 0);
@@ -126,6 +127,8 @@
         {#if me.isGuest && !me.account?.chosenName}<GuestName {talk} />{/if}
         {#if table?.wasChat}<p class="soft widened" role="status">This is a table for several now. Whoever joins knows nothing of what was said before, unless you share the story.</p>{/if}
         {#if table}<TableTools talk={table} />{/if}
+        <!-- In a mystery, the suspect is chosen beside the questions. -->
+        {#if table && !caseWorld}<WhoAnswers talk={table} />{/if}
         {#if acquaintance && !me.isGuest && !caseWorld}<CheckInNote {talk} name={company.name} {acquaintance} />{/if}
       </Composer>
     {/if}
