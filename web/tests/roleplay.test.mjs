@@ -16,10 +16,12 @@ const SIZES = [
 
 /** What the stub, which acts as Ollama, was asked. */
 const prompts = [];
+/** Its next answers, if a test needs particular words. */
+const replies = [];
 const provider = createServer(async (request, response) => {
   if (request.url !== '/api/chat') return response.writeHead(404).end('{}');
   prompts.push(JSON.stringify((await json(request)).messages));
-  const answer = { message: { content: `That is answer ${prompts.length}.` }, done: true, done_reason: 'stop' };
+  const answer = { message: { content: replies.shift() ?? `That is answer ${prompts.length}.` }, done: true, done_reason: 'stop' };
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(answer));
 });
 
@@ -151,6 +153,39 @@ test('somebody talks as a persona, and finds it in the prompt behind the answer'
   await press(page, 'Delete the persona Captain Vex');
   await press(page, 'Delete');
   await page.getByText('Captain Vex').first().waitFor({ state: 'detached' });
+  await end(page);
+});
+
+test('an edit marks the answers that repeat its words, points to those out of view, and they can be restored', async () => {
+  const page = await newcomer(browser, server, { viewport: SIZES[0] });
+  const lineWith = (hasText) => page.locator('li.line', { hasText });
+  await sitDown(page);
+  replies.push('Marzipan is a fine name.', 'Calm.\n\n'.repeat(30), 'Take Marzipan out tomorrow.');
+  for (const [at, text] of ['My boat is called Marzipan.', 'How is the sea?', 'What now?'].entries()) {
+    await say(page, text);
+    await answered(page, at + 1);
+  }
+
+  await lineWith('My boat').getByRole('button', { name: 'More' }).click();
+  await press(page, 'Edit');
+  await page.getByLabel('The words of this line').fill('My boat is called Puffin.');
+  await press(page, 'Save changes');
+  await lineWith('a fine name').getByText('Tony Stark no longer sees this line').scrollIntoViewIfNeeded();
+  await page.getByText('1 answer elsewhere').waitFor();
+  await checkAtAllSizes(page, 'withheld');
+  await press(page, 'Show it');
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('Enter');
+  await lineWith('out tomorrow').getByText('no longer sees').waitFor({ state: 'detached' });
+  await say(page, 'Thank you.');
+  await answered(page, 4);
+  assert.match(prompts.at(-1), /out tomorrow/);
+  assert.doesNotMatch(prompts.at(-1), /a fine name/);
+
+  await press(page, 'Memory and check-ins');
+  await page.locator('li.entry', { hasText: 'Puffin' }).getByRole('button', { name: 'Forget' }).click();
+  await press(page, 'Forget it');
+  await lineWith('Puffin').getByText('in the notebook').waitFor();
   await end(page);
 });
 

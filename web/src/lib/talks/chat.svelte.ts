@@ -71,6 +71,10 @@ export class ChatTalk extends Talk {
     if (this.session !== null) await sessions.edit(this.session, line.id, text);
   }
 
+  async restoreLine(line: TalkLine): Promise<void> {
+    if (this.session !== null) await sessions.restore(this.session, line.id);
+  }
+
   async dismissAlarm(): Promise<void> {
     if (this.session !== null) await sessions.dismissAlarm(this.session);
   }

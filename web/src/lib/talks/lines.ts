@@ -11,6 +11,9 @@ export interface Seating {
   heardBy: readonly string[];
 }
 
+/** Why a line is left out of the characters' prompts. */
+export type Withheld = 'taken_back' | 'removed' | 'forgotten' | 'rewound';
+
 export interface TalkLine {
   id: string;
   order: number;
@@ -28,6 +31,7 @@ export interface TalkLine {
   versions: { count: number; chosen: number } | null;
   /** Where to get help, shown beside a line that speaks of a danger. */
   help: string | null;
+  withheld: Withheld | null;
   /** Null in a talk for two. */
   seating: Seating | null;
 }
@@ -46,6 +50,8 @@ export interface WireLine {
   versions?: readonly string[] | null;
   chosen?: number | null;
   help?: string | null;
+  /** Only lists have it. */
+  withheld?: Withheld | null;
   seat?: number;
   from?: string;
   to?: readonly string[];
@@ -67,6 +73,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,
+    withheld: wire.withheld ?? null,
     seating: seat === undefined ? null : { seat, from, to, isWhisper: whisper, heardBy: heard_by },
   };
 }
@@ -84,6 +91,11 @@ export function merged(lines: readonly TalkLine[], more: readonly TalkLine[]): T
 export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]): TalkLine[] {
   const byId = new Map(newer.map((line) => [line.id, line]));
   return lines.map((line) => byId.get(line.id) ?? line);
+}
+
+/** Returns `line` with the marks of `source`, or the same object if they don't differ. */
+export function withMarks(line: TalkLine, { withheld }: TalkLine): TalkLine {
+  return line.withheld === withheld ? line : { ...line, withheld };
 }
 
 /** Replaces all lines whose order is between `from` and `through`, inclusive, with `fresh`. */

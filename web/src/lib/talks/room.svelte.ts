@@ -99,6 +99,10 @@ export class RoomTalk extends Talk {
     await rooms.edit(this.id, line.id, text);
   }
 
+  async restoreLine(line: TalkLine): Promise<void> {
+    await rooms.restore(this.id, line.id);
+  }
+
   async dismissAlarm(): Promise<void> {
     await rooms.dismissAlarm(this.id);
   }

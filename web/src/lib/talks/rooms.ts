@@ -38,6 +38,8 @@ export const rooms = {
     (await ask(client.GET('/me/rooms/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
   edit: (id: string, line: string, content: string) =>
     ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
+  restore: (id: string, line: string) =>
+    ask(client.PATCH('/me/rooms/{id}/messages/{line}', { params: { path: { id, line } }, body: { restore: true } })),
   dismissAlarm: (id: string) => ask(client.POST('/me/rooms/{id}/false-alarm', inRoom(id))),
   gossip: async (id: string) => (await ask(client.GET('/me/rooms/{id}/gossip', inRoom(id)))).items,
   renewInvitation: async (id: string) => keepLink(await ask(client.POST('/me/rooms/{id}/invite', inRoom(id)))),

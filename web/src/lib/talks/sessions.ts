@@ -37,6 +37,8 @@ export const sessions = {
     (await ask(client.GET('/me/sessions/{id}/messages', { params: { path: { id }, query: { before, limit } } }))).items,
   edit: (id: string, line: string, content: string) =>
     ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { content } })),
+  restore: (id: string, line: string) =>
+    ask(client.PATCH('/me/sessions/{id}/messages/{line}', { params: { path: { id, line } }, body: { restore: true } })),
   dismissAlarm: (id: string) => ask(client.POST('/me/sessions/{id}/false-alarm', withId(id))),
   change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),

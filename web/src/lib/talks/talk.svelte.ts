@@ -8,7 +8,8 @@ import type { Speak } from '../voice/source';
 import { Connection } from './connection';
 import type { Details, DetailChanges } from './details';
 import { CLOSED, type Command, type Frame, REFUSALS, type SentFrame, type UnsentLine } from './frames';
-import { lineOf, merged, renewed, type TalkLine, updated, type WireLine } from './lines';
+import { lineOf, merged, renewed, type TalkLine, updated, type WireLine, withMarks } from './lines';
+import { LineMarks } from './marks.svelte';
 import { type Overtakers, saidSince } from './overtaking';
 import { acrossSeam } from './seam';
 
@@ -62,6 +63,7 @@ export abstract class Talk {
   moved = $state<string | null>(null);
   /** Its world is closed, so its lines are loaded, but no connection is made. */
   isReadOnly = false;
+  readonly marks: LineMarks = new LineMarks(this, (order, limit) => this.linesBefore(order, Math.min(limit, LINES_PAGE)));
 
   #connection: Connection | null = null;
   /**
@@ -74,6 +76,8 @@ export abstract class Talk {
   #isClosed = false;
   /** Another answer follows the one that is being written. */
   #isAnotherDue = false;
+  /** A line changed while the current answer was being written, so that answer may be withheld when it arrives. */
+  #isAnswerOutdated = false;
   #speak: Speak | null = null;
 
   /** Its address on the page. */
@@ -87,6 +91,8 @@ export abstract class Talk {
   abstract bring(key: string): Promise<void>;
   /** Replaces a line's text. */
   abstract edit(line: TalkLine, text: string): Promise<void>;
+  /** Lets the characters see a withheld line again. */
+  abstract restoreLine(line: TalkLine): Promise<void>;
   /**
    * Reports that the latest alarm was false. The server resends its lines without the help note.
    */
@@ -125,6 +131,10 @@ export abstract class Talk {
     return this.permits(action, line) && (action !== 'continue' || (line.role === 'ai' && !line.isFallback));
   }
 
+  mayRestore(line: TalkLine): boolean {
+    return this.state !== 'ended' && (line.withheld === 'removed' || (line.withheld === 'taken_back' && this.permits('edit', line)));
+  }
+
   /** Loads the latest lines, and connects. */
   open(): void {
     if (this.state !== 'idle') return;
@@ -136,6 +146,7 @@ export abstract class Talk {
     this.#isClosed = true;
     clearTimeout(this.#timer);
     this.#connection?.close();
+    this.marks.close();
   }
 
   readAloudBy(speak: Speak | null): void {
@@ -254,6 +265,7 @@ export abstract class Talk {
     switch (frame.type) {
       case 'connection':
         if (this.state === 'lost' && this.lines.length > 0) void this.#catchUp();
+        if (this.state !== 'connecting') this.marks.invalidate();
         this.state = 'live';
         this.#sendFirst();
         break;
@@ -263,7 +275,7 @@ export abstract class Talk {
         break;
       case 'changed':
         if (this.rewriting?.line === frame.id) this.#readAloud(lineOf(frame));
-        this.lines = updated(this.lines, [lineOf(frame)]);
+        this.#changed(lineOf(frame));
         if (this.rewriting?.line === frame.id) this.rewriting = null;
         if (this.troubleState === 'slow') this.trouble = null;
         break;
@@ -348,12 +360,21 @@ export abstract class Talk {
     this.lines = renewed(this.lines, fresh.map(lineOf), from, through);
   }
 
+  /** A frame has no marks, so the line keeps its own until they have been read again. */
+  #changed(line: TalkLine): void {
+    const before = this.lines.find(({ id }) => id === line.id);
+    if (before) this.lines = updated(this.lines, [withMarks(line, before)]);
+    this.marks.invalidate(before?.text === line.text ? undefined : line.order);
+    this.#isAnswerOutdated = this.typing !== null;
+  }
+
   #heard(line: TalkLine): void {
     const wasFirst = this.unsent[0]?.id === line.id;
     if (!this.lines.some(({ id }) => id === line.id)) {
       if (line.role === 'ai') this.#answered(line);
       this.#readAloud(line);
       this.lines = merged(this.lines, [line]);
+      this.marks.include(line.id);
     }
     if (wasFirst) this.#sendFirst();
     else this.#forgetHeard();
@@ -372,6 +393,8 @@ export abstract class Talk {
     const later = saidSince(this.lines, typing ? typing.answers : this.#stoppedAnswers);
     if (later.length > 0) this.overtakers = { ...this.overtakers, ...Object.fromEntries(later.map(({ id }) => [id, line.order])) };
     this.#stoppedAnswers = null;
+    if (this.#isAnswerOutdated) this.marks.invalidate();
+    this.#isAnswerOutdated = false;
     if (typing) {
       this.typing = this.#isAnotherDue ? { seat: null, text: '', answers: null } : null;
       this.#isAnotherDue = false;

@@ -10,9 +10,11 @@
   interface Props {
     acquaintance: Acquaintance;
     name: string;
+    /** Called after each change to the notebook. */
+    onchange: () => void;
     onclose: () => void;
   }
-  let { acquaintance, name, onclose }: Props = $props();
+  let { acquaintance, name, onchange, onclose }: Props = $props();
 
   const PER_WEEK = ['Once a week', 'Twice a week', '3 times a week', '4 times a week', '5 times a week', '6 times a week', 'Every day'];
 
@@ -54,7 +56,7 @@
 </script>
 
 <Sheet title="You and {name}" about={hasCheckIns ? 'What they remember of you, and whether they write first.' : 'What they remember of you.'} {onclose}>
-  <Notebook {acquaintance} {name} onleave={onclose} />
+  <Notebook {acquaintance} {name} {onchange} onleave={onclose} />
   {#if hasCheckIns}
     <form onsubmit={allow}>
       <h3>{name} may write first</h3>

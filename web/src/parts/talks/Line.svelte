@@ -25,12 +25,14 @@
     /** Content shown instead of its text, and below it. */
     editor?: Snippet | undefined;
     children?: Snippet;
+    /** Says why the characters no longer see the line. */
+    withheld?: Snippet | undefined;
   }
-  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', isGrowing = false, editor, children }: Props = $props();
+  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', isGrowing = false, editor, children, withheld }: Props = $props();
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-<li {id} class="line {stage} {by}" class:whisper={isWhisper} class:marked={isMarked} tabindex={isMarked ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
+<li {id} class="line {stage} {by}" class:whisper={isWhisper} class:withheld class:marked={isMarked} tabindex={isMarked || withheld ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
   {#if by !== 'own'}{@render face?.()}{/if}
   <div class="body">
     <p class="by" class:hidden-text={by === 'own' && !isMixed}>
@@ -49,6 +51,7 @@
     {:else}
       <div class="words" class:speech={by === 'ai'} dir="auto" aria-busy={isGrowing}><Words {text} isAnswer={by === 'ai'} {isGrowing} /></div>
     {/if}
+    {@render withheld?.()}
     {#if children}<div class="under soft">{@render children()}</div>{/if}
   </div>
 </li>
@@ -113,6 +116,12 @@
   .whisper .words {
     border: 1px dashed var(--velvet);
     background: var(--velvet-soft);
+    color: var(--ink);
+    box-shadow: none;
+  }
+  .withheld .words {
+    border: 1px dotted var(--ink-soft);
+    background: none;
     color: var(--ink);
     box-shadow: none;
   }

@@ -23,6 +23,7 @@
   import MemberFace from './MemberFace.svelte';
   import RecalledSheet from './notebook/RecalledSheet.svelte';
   import TalkFace from './TalkFace.svelte';
+  import WithheldMark from './WithheldMark.svelte';
 
   let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
 
@@ -40,6 +41,8 @@
 
   const table = $derived(talk instanceof RoomTalk ? talk : null);
   const isMixed = $derived((table?.members.length ?? 0) > 2);
+  const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
+  const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
   /** Only the latest alarm can be dismissed. */
   const latestAlarm = $derived(talk.lines.findLast(({ help }) => help !== null)?.id);
@@ -65,7 +68,11 @@
   async function closeEditor(line: TalkLine): Promise<void> {
     wanted = null;
     await tick();
-    document.getElementById(anchorOf(line.id))?.querySelector('button')?.focus();
+    focusTools(line);
+  }
+
+  function focusTools(line: TalkLine): void {
+    document.getElementById(anchorOf(line.id))?.querySelector<HTMLElement>('.more')?.focus();
   }
 </script>
 
@@ -77,6 +84,10 @@
   {/if}
 {/snippet}
 
+{#snippet markOf(line: TalkLine)}
+  {#if line.withheld}<WithheldMark {talk} {line} reason={line.withheld} character={onlyCharacter} onrestored={() => focusTools(line)} />{/if}
+{/snippet}
+
 {#snippet said(line: TalkLine)}
   {@const { seating } = line}
   {@const name = seating?.from ?? company.name}
@@ -84,6 +95,7 @@
   {@const audience = seating && table && audienceInShort(seating, table.members)}
   {@const isLastAnswer = line.id === last?.id && line.role === 'ai'}
   {#snippet editor()}<LineEditor {talk} {line} onclose={() => closeEditor(line)} />{/snippet}
+  {#snippet withheld()}{@render markOf(line)}{/snippet}
   <Line
     id={anchorOf(line.id)}
     isMarked={marked === line.id}
@@ -96,11 +108,12 @@
     stage={anew === '' ? 'unsent' : 'said'}
     isGrowing={anew !== null}
     editor={wanted?.what === 'edit' && wanted.line.id === line.id ? editor : undefined}
+    withheld={line.withheld ? withheld : undefined}
   >
     {#snippet face()}{@render faceOf(seating?.seat, name, line.role)}{/snippet}
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
-    {#if line.isFallback}<span>· Scripted, since the language model gave no answer</span>{/if}
+    {#if line.isFallback}<span>· Scripted, since the language model gave no answer. The model doesn’t see this line, and another answer replaces it.</span>{/if}
     {#if line.isTruncated && anew === null}<span>· Cut off at the length limit</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
@@ -121,6 +134,7 @@
     {/if}
     {#if !one.isDeleted && one.role === 'narrator'}
       <li id={anchorOf(one.id)} class="narration speech" dir="auto">{one.text}</li>
+      {#if one.withheld}<li class="narration-mark">{@render markOf(one)}</li>{/if}
     {:else if !one.isDeleted}
       {@render said(one)}
     {/if}
@@ -154,7 +168,7 @@
   {@const { id } = wanted.line}
   <Confirm
     title="Delete this line?"
-    text="The line is permanently deleted from this talk, from all its branches, and from what characters remember. Answers that quote it are not deleted. If this talk is itself a branch, the line stays in the original talk."
+    text="The line is permanently deleted from this talk, from all its branches, and from what characters remember. Answers that reply to it or repeat its words stay on the page, but characters no longer see them. If this talk is itself a branch, the line stays in the original talk."
     drop={async () => talk.command({ type: 'delete', line: id })}
     onclose={() => (wanted = null)}
   />
@@ -181,7 +195,8 @@
     background: color-mix(in srgb, var(--ink) 8%, transparent);
     color: var(--ink);
   }
-  .help {
+  .help,
+  .narration-mark {
     justify-self: center;
   }
   .narration {

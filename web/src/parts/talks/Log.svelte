@@ -8,6 +8,7 @@
   import { asBegun, saidSince } from '../../lib/talks/overtaking';
   import type { Talk } from '../../lib/talks/talk.svelte';
   import { LineWindow, STEP } from '../../lib/talks/window.svelte';
+  import WithheldNotice from './WithheldNotice.svelte';
 
   interface Props {
     talk: Talk;
@@ -59,6 +60,7 @@
     void [listHeight, linesHeight, shown, talk.draft];
     untrack(toEnd);
   });
+  $effect(() => talk.marks.show(shown));
   $effect(() => {
     const id = wanted;
     if (id !== null && talk.isLoaded) untrack(() => void goTo(id));
@@ -145,12 +147,19 @@
     heights = [list.clientHeight, list.scrollHeight];
   }
 
+  function showWithheld(id: string): void {
+    pressed(() => goTo(id));
+    talk.marks.acknowledge(id);
+  }
+
   /** Moves the focus to the list first, because the pressed button is about to disappear. */
   function pressed(action: () => unknown): void {
     list?.focus({ preventScroll: true });
     void action();
   }
 </script>
+
+<svelte:document onvisibilitychange={() => document.hidden || talk.marks.invalidate()} />
 
 <div class="log">
   <!-- A region that scrolls must be reachable by keyboard. -->
@@ -172,6 +181,7 @@
       {/if}
     </ol>
   </div>
+  <WithheldNotice lines={talk.marks.unnoticed} onshow={showWithheld} ondismiss={() => pressed(() => talk.marks.acknowledgeAll())} />
   {#if !follows}
     <div class="jumps">
       {#if !isAtStart}

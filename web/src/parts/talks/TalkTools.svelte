@@ -34,7 +34,7 @@
 {/if}
 
 {#if opened === 'acquaintance' && acquaintance}
-  <AcquaintanceSheet {acquaintance} name={company.name} {onclose} />
+  <AcquaintanceSheet {acquaintance} name={company.name} onchange={() => talk.marks.invalidate()} {onclose} />
 {:else if opened === 'help'}
   <HelpSheet {talk} {company} {onclose} />
 {:else if opened === 'talk'}

@@ -14,7 +14,13 @@
   import Correction from './Correction.svelte';
   import EntryWords from './EntryWords.svelte';
 
-  let { acquaintance, name, onleave }: { acquaintance: Acquaintance; name: string; onleave: () => void } = $props();
+  interface Props {
+    acquaintance: Acquaintance;
+    name: string;
+    onchange: () => void;
+    onleave: () => void;
+  }
+  let { acquaintance, name, onchange, onleave }: Props = $props();
 
   const ENTRIES_AT_ONCE = 8;
   const SUMMARY = 'summary';
@@ -42,6 +48,7 @@
     status = done;
     memory.again();
     found.again();
+    onchange();
   }
 
   const showFailure = (error: unknown): string => (failure = describeError(error));

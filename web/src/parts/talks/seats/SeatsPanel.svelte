@@ -100,7 +100,7 @@
   </section>
 </div>
 
-{#if notebook}<AcquaintanceSheet {...notebook} onclose={() => (notebook = null)} />{/if}
+{#if notebook}<AcquaintanceSheet {...notebook} onchange={() => talk.marks.invalidate()} onclose={() => (notebook = null)} />{/if}
 {#if question}<Confirm {...question} onclose={() => (question = null)} />{/if}
 
 <style>

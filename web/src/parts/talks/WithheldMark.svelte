@@ -1,0 +1,74 @@
+<script lang="ts">
+  import EyeOff from '@lucide/svelte/icons/eye-off';
+  import Undo2 from '@lucide/svelte/icons/undo-2';
+  import { describeError } from '../../lib/api/plain';
+  import type { TalkLine, Withheld } from '../../lib/talks/lines';
+  import type { Talk } from '../../lib/talks/talk.svelte';
+  import LineTool from './LineTool.svelte';
+
+  interface Props {
+    talk: Talk;
+    line: TalkLine;
+    reason: Withheld;
+    /** The name of the talk's character, or null if it has several. */
+    character: string | null;
+    onrestored: () => void;
+  }
+  let { talk, line, reason, character, onrestored }: Props = $props();
+
+  const REASONS: Record<Withheld, string> = {
+    taken_back: 'it repeats or answers words that were edited or deleted',
+    removed: 'you removed or corrected it in the notebook',
+    forgotten: 'somebody else asked for it to be forgotten',
+    rewound: 'it was said after the save that you loaded',
+  };
+
+  let isBusy = $state(false);
+
+  /** Each character has a notebook of their own, so the others may still see the line. */
+  const isPerCharacter = $derived(reason === 'removed' || reason === 'forgotten');
+  const subject = $derived(character ?? (isPerCharacter ? 'A character' : null));
+
+  async function restore(): Promise<void> {
+    isBusy = true;
+    talk.failure = null;
+    try {
+      await talk.restoreLine(line);
+      onrestored();
+    } catch (error) {
+      talk.failure = describeError(error);
+    } finally {
+      isBusy = false;
+      talk.marks.invalidate();
+    }
+  }
+
+  function acknowledgeInView(mark: HTMLElement): () => void {
+    const observer = new IntersectionObserver((entries) => {
+      if (entries.some(({ isIntersecting }) => isIntersecting)) talk.marks.acknowledge(line.id);
+    });
+    observer.observe(mark);
+    return () => observer.disconnect();
+  }
+</script>
+
+<div class="withheld-mark soft" {@attach acknowledgeInView}>
+  <EyeOff size={15} aria-hidden="true" />
+  <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
+  {#if talk.mayRestore(line)}<LineTool Icon={Undo2} label="Restore" onclick={restore} isOff={isBusy || talk.state !== 'live'} />{/if}
+</div>
+
+<style>
+  .withheld-mark {
+    display: flex;
+    align-items: center;
+    gap: var(--s2);
+    padding-inline: var(--s1);
+    font-size: var(--text-xs);
+    text-align: start;
+    overflow-wrap: anywhere;
+  }
+  .withheld-mark > :global(:not(p)) {
+    flex: none;
+  }
+</style>
