@@ -91,7 +91,7 @@ test('a guest is asked for a name, may talk without one, and a given name is use
   assert.equal(await box(page).inputValue(), 'Not yet said');
   await say(page, 'How are you?');
   await answered(page, 2);
-  assert.equal(await page.getByText(/Guest \d|Not heard by|didn’t hear/).count(), 0);
+  await page.getByText(/Guest \d|Not heard by|didn’t hear/).first().waitFor({ state: 'detached' });
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });

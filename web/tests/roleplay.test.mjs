@@ -146,7 +146,8 @@ test('somebody talks as a persona, and finds it in the prompt behind the answer'
 
   await press(page, 'Your persona here: Captain Vex');
   await checkAtAllSizes(page, 'persona-choice');
-  await press(page, 'Close');
+  await press(page, 'Yourself');
+  await page.locator('li.line.own').getByText('You as Captain Vex').waitFor();
   await goTo(page, 'You');
   await page.getByRole('button', { name: 'Delete the persona Captain Vex' }).scrollIntoViewIfNeeded();
   await checkAtAllSizes(page, 'personas');

@@ -32,6 +32,8 @@ export interface TalkLine {
   /** Where to get help, shown beside a line that speaks of a danger. */
   help: string | null;
   withheld: Withheld | null;
+  /** In a talk for two, the name under which the person said it, if they have changed persona since. */
+  formerName: string | null;
   /** Null in a talk for two. */
   seating: Seating | null;
 }
@@ -53,7 +55,7 @@ export interface WireLine {
   /** Only lists have it. */
   withheld?: Withheld | null;
   seat?: number;
-  from?: string;
+  from?: string | null;
   to?: readonly string[];
   whisper?: boolean;
   heard_by?: readonly string[];
@@ -61,7 +63,7 @@ export interface WireLine {
 
 export function lineOf(wire: WireLine): TalkLine {
   const count = wire.versions?.length ?? 0;
-  const { seat, from = '', to = [], whisper = false, heard_by = [] } = wire;
+  const { seat, from = null, to = [], whisper = false, heard_by = [] } = wire;
   return {
     id: wire.id,
     order: wire.order,
@@ -74,7 +76,8 @@ export function lineOf(wire: WireLine): TalkLine {
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,
     withheld: wire.withheld ?? null,
-    seating: seat === undefined ? null : { seat, from, to, isWhisper: whisper, heardBy: heard_by },
+    formerName: seat === undefined && wire.role === 'user' ? from : null,
+    seating: seat === undefined ? null : { seat, from: from ?? '', to, isWhisper: whisper, heardBy: heard_by },
   };
 }
 
@@ -94,8 +97,9 @@ export function updated(lines: readonly TalkLine[], newer: readonly TalkLine[]):
 }
 
 /** Returns `line` with the marks of `source`, or the same object if they don't differ. */
-export function withMarks(line: TalkLine, { withheld }: TalkLine): TalkLine {
-  return line.withheld === withheld ? line : { ...line, withheld };
+export function withMarks(line: TalkLine, { withheld, formerName, seating }: TalkLine): TalkLine {
+  if (line.withheld === withheld && line.formerName === formerName && line.seating?.from === seating?.from && line.seating?.to.join() === seating?.to.join()) return line;
+  return { ...line, withheld, formerName, seating: line.seating && seating && { ...line.seating, from: seating.from, to: seating.to } };
 }
 
 /** Replaces all lines whose order is between `from` and `through`, inclusive, with `fresh`. */
@@ -106,7 +110,10 @@ export function renewed(lines: readonly TalkLine[], fresh: readonly TalkLine[], 
   return merged(updated(kept, fresh), fresh.filter(isWithin));
 }
 
-/** Updates the names in the lines for members who were renamed between `before` and `now`. */
+/**
+ * Updates the names of the listeners who were renamed between `before` and `now`. The speaker's and the addressees' names stay,
+ * because a line keeps the persona under which it was said.
+ */
 export function renamed(lines: readonly TalkLine[], before: readonly Member[], now: readonly Member[]): readonly TalkLine[] {
   const changes = before.flatMap(({ seat, name }) => now.filter((one) => one.seat === seat && one.name !== name).map((one) => [name, one.name] as const));
   if (changes.length === 0) return lines;
@@ -114,13 +121,14 @@ export function renamed(lines: readonly TalkLine[], before: readonly Member[], n
   const called = (name: string): string => names.get(name) ?? name;
   return lines.map(({ seating, ...line }) => ({
     ...line,
-    seating: seating && { ...seating, from: called(seating.from), to: seating.to.map(called), heardBy: seating.heardBy.map(called) },
+    seating: seating && { ...seating, heardBy: seating.heardBy.map(called) },
   }));
 }
 
 /** Who heard a line besides its speaker, and who did not. */
 export function audienceOf({ seat, from, heardBy }: Seating, members: readonly Member[]): { heard: string[]; missed: string[] } {
-  const heard = heardBy.filter((name) => name !== from);
+  const speaker = members.find((member) => member.seat === seat)?.name ?? from;
+  const heard = heardBy.filter((name) => name !== speaker);
   return { heard, missed: members.filter((member) => member.seat !== seat && !heard.includes(member.name)).map(({ name }) => name) };
 }
 

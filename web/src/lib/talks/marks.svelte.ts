@@ -1,6 +1,6 @@
 // Keeps the marks of a talk's lines up to date. A mark is what the server's lists say about a line, but its frames
-// don't, such as why the line is withheld. To keep long talks cheap, outdated marks are read only for the lines that
-// are rendered, and for those that follow an edited line.
+// don't: why the line is withheld, and under which name it is shown. To keep long talks cheap, outdated marks are read
+// only for the lines that are rendered, and for those that follow an edited line.
 
 import { isPassing } from '../api/client';
 import { lineOf, type TalkLine, type WireLine, withMarks } from './lines';

@@ -160,7 +160,10 @@ export class RoomTalk extends Talk {
   }
 
   #seat(members: Member[]): void {
-    this.lines = renamed(this.lines, this.members, members);
+    const lines = renamed(this.lines, this.members, members);
+    // Only the server knows whether the new name also applies to what that member has said.
+    if (lines !== this.lines) this.marks.invalidate();
+    this.lines = lines;
     if (this.room) this.room = { ...this.room, members };
     if (!this.answerers.some(({ seat }) => seat === this.answerer)) this.answerer = null;
     // The end of that line will never arrive.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from './frames';
-import { audienceInShort, lineOf, lineOfHash, merged, type Seating, type TalkLine, updated } from './lines';
+import { audienceInShort, lineOf, lineOfHash, merged, renamed, type Seating, type TalkLine, updated } from './lines';
 import { linked } from './links';
 import { asBegun, saidSince } from './overtaking';
 import type { Member } from './rooms';
@@ -48,6 +48,15 @@ describe('lines', () => {
     expect(told(['Ann', 'Ines', 'Wren'])).toEqual({ words: 'Not heard by', names: ['Bob'] });
     expect(told(['Ann', 'Ines'])).toEqual({ words: 'Heard only by', names: ['Ines'] });
     expect(told(['Ann', 'Ines', 'Wren'], true)).toEqual({ words: 'Heard only by', names: ['Ines', 'Wren'] });
+  });
+
+  it('keep their speaker’s name after a change of persona, and don’t count the speaker as a listener', () => {
+    const seated = (...all: string[]): Member[] => all.map((name, seat) => ({ seat, name, role: 'user', character: null, companion: null, present: true }));
+    const now = seated('Vex', 'Bob', 'Ines');
+    const whisper = line(1, { seat: 0, from: 'Ann', whisper: true, heard_by: ['Ann', 'Bob'] });
+    const seating = renamed([whisper], seated('Ann', 'Bob', 'Ines'), now)[0]?.seating;
+    expect(seating?.from).toBe('Ann');
+    expect(seating && audienceInShort(seating, now)?.names).toEqual(['Bob']);
   });
 
   it('that were said during an answer are shown below it, in order', () => {

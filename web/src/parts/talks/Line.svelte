@@ -12,6 +12,8 @@
     /** Who speaks: the reader, another person, or a character. */
     by: 'own' | 'person' | 'ai';
     name: string;
+    /** The name under which the reader said it, if they have another one now. */
+    formerName?: string | null;
     face?: Snippet;
     /** The table has both people and characters, so characters are marked as AI. */
     isMixed?: boolean;
@@ -28,15 +30,16 @@
     /** Says why the characters no longer see the line. */
     withheld?: Snippet | undefined;
   }
-  let { id, isMarked = false, by, name, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', isGrowing = false, editor, children, withheld }: Props = $props();
+  let { id, isMarked = false, by, name, formerName = null, face, isMixed = false, to = [], isWhisper = false, text, stage = 'said', isGrowing = false, editor, children, withheld }: Props = $props();
 </script>
 
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <li {id} class="line {stage} {by}" class:whisper={isWhisper} class:withheld class:marked={isMarked} tabindex={isMarked || withheld ? -1 : undefined} aria-hidden={stage === 'typing' ? true : undefined}>
   {#if by !== 'own'}{@render face?.()}{/if}
   <div class="body">
-    <p class="by" class:hidden-text={by === 'own' && !isMixed}>
+    <p class="by" class:hidden-text={by === 'own' && !isMixed && formerName === null}>
       <span class="from">{by === 'own' ? 'You' : name}</span>
+      {#if formerName !== null}<span class="soft">as <span class="name">{formerName}</span></span>{/if}
       {#if by === 'ai' && isMixed}<AiMark />{/if}
       {#if isWhisper}
         <span class="whom">{by === 'own' ? 'whisper' : 'whispers'} to <Names names={to} /></span>

@@ -65,6 +65,11 @@
     role === 'ai' ? 'ai' : seating === null || seating.seat === table?.room?.you ? 'own' : 'person';
   const namesAt = (seats: readonly number[] = []): string[] => seats.flatMap((seat) => table?.memberAt(seat)?.name ?? []);
 
+  function formerNameOf({ seating, formerName }: TalkLine): string | null {
+    if (seating === null) return formerName;
+    return seating.seat === table?.you?.seat && seating.from !== table.you.name ? seating.from : null;
+  }
+
   async function closeEditor(line: TalkLine): Promise<void> {
     wanted = null;
     await tick();
@@ -78,7 +83,7 @@
 
 {#snippet faceOf(seat: number | null | undefined, name: string, role: string)}
   {#if table?.room}
-    <MemberFace world={table.room.world} who={table.memberAt(seat) ?? { name, role }} size={FACE} />
+    <MemberFace world={table.room.world} who={{ role, ...table.memberAt(seat), name }} size={FACE} />
   {:else}
     <TalkFace of={company.faces} size={FACE} />
   {/if}
@@ -101,6 +106,7 @@
     isMarked={marked === line.id}
     by={speakerOf(line)}
     {name}
+    formerName={formerNameOf(line)}
     {isMixed}
     to={isMixed || seating?.isWhisper ? seating?.to : undefined}
     isWhisper={seating?.isWhisper}

@@ -27,6 +27,7 @@
     failure = null;
     try {
       await talk.change({ persona });
+      talk.marks.invalidate();
       if (talk instanceof ChatTalk) talk.reintroduce();
       onclose();
     } catch (error) {
