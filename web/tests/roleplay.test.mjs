@@ -190,6 +190,26 @@ test('an edit marks the answers that repeat its words, points to those out of vi
   await end(page);
 });
 
+test('the length of answers and the date are stored, and the model is told the date', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  await press(page, 'This talk: title, note and more');
+  await page.getByLabel('Length of answers').selectOption('Long');
+  await page.getByLabel('Date in the story').selectOption('A calendar day');
+  await page.getByLabel('The day').fill('1891-11-14');
+  await press(page, 'Save');
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await say(page, 'What day is it?');
+  await answered(page, 1);
+  assert.match(prompts.at(-1), /1891/);
+
+  await page.reload();
+  await press(page, 'This talk: title, note and more');
+  assert.equal(await page.getByLabel('Length of answers').inputValue(), 'long');
+  assert.equal(await page.getByLabel('The day').inputValue(), '1891-11-14');
+  await end(page);
+});
+
 test('a chat is imported, continued and downloaded again', async () => {
   const page = await newcomer(browser, server);
   const sheet = page.getByRole('dialog');

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { formatDate, parseDate } from './details';
 import { parse } from './frames';
 import { audienceInShort, lineOf, lineOfHash, merged, renamed, type Seating, type TalkLine, updated } from './lines';
 import { linked } from './links';
@@ -69,6 +70,20 @@ describe('lines', () => {
   it('are identified by a URL fragment', () => {
     const id = '0198f3b0-0000-7000-8000-000000000001';
     expect([lineOfHash(`#m-${id}`), lineOfHash('#main'), lineOfHash('')]).toEqual([id, null, null]);
+  });
+});
+
+describe('a talk’s date', () => {
+  it.each([
+    ['', ''],
+    ['real', 'real'],
+    ['none', 'none'],
+    ['1891-11-14', 'day'],
+    ['day', 'words'],
+    ['1891-11-14, at dusk', 'words'],
+  ])('passes through the form unchanged: "%s"', (date, kind) => {
+    expect(parseDate(date).kind).toBe(kind);
+    expect(formatDate(parseDate(date))).toBe(date);
   });
 });
 

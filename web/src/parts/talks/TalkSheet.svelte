@@ -3,7 +3,7 @@
   import { describeError } from '../../lib/api/plain';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
-  import { NOTE_CHARS_MAX, TITLE_CHARS_MAX } from '../../lib/talks/details';
+  import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
   import { talkList } from '../../lib/talks/list.svelte';
   import Sheet from '../Sheet.svelte';
   import ChatChoices from './ChatChoices.svelte';
@@ -14,15 +14,27 @@
 
   const id = $derived(talk instanceof ChatTalk ? talk.session : talk.id);
   // The list knows the title that a chat got from its first line.
-  const before = untrack(() => ({ title: talkList().all.find((one) => one.id === id)?.title ?? talk.details?.title ?? '', note: talk.details?.note ?? '' }));
+  const before = untrack(() => ({
+    title: talkList().all.find((one) => one.id === id)?.title ?? talk.details?.title ?? '',
+    note: talk.details?.note ?? '',
+    replyLength: talk.details?.reply_length ?? 'auto',
+    date: talk.details?.date ?? '',
+  }));
 
   let title = $state(before.title);
   let note = $state(before.note);
+  let replyLength = $state(before.replyLength);
+  let date = $state(parseDate(before.date));
   let failure = $state<string | null>(null);
 
   async function save(event: SubmitEvent): Promise<void> {
     event.preventDefault();
-    const changes = { ...(title === before.title ? {} : { title }), ...(note === before.note ? {} : { note }) };
+    const changes: DetailChanges = {};
+    if (title !== before.title) changes.title = title;
+    if (note !== before.note) changes.note = note;
+    if (replyLength !== before.replyLength) changes.reply_length = replyLength;
+    if (formatDate(date) !== before.date) changes.date = formatDate(date);
+
     try {
       if (Object.keys(changes).length > 0) await talk.change(changes);
       if (id !== null && 'title' in changes) talkList().retitle(id, talk.details?.title ?? title);
@@ -42,9 +54,38 @@
     </div>
     <div>
       <label class="label" for="talk-note">Author’s note</label>
-      <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining. Keep the answers short." aria-describedby="talk-note-about" bind:value={note}></textarea>
+      <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining, and the last train has left." aria-describedby="talk-note-about" bind:value={note}></textarea>
       <p id="talk-note-about" class="soft">
         {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'Characters keep the note in mind for every answer, in this talk only.'}
+      </p>
+    </div>
+    <div class="options">
+      <div>
+        <label class="label" for="talk-length">Length of answers</label>
+        <select id="talk-length" class="field" bind:value={replyLength}>
+          <option value="auto">The character’s own</option>
+          <option value="short">Short</option>
+          <option value="medium">Medium</option>
+          <option value="long">Long</option>
+        </select>
+      </div>
+      <div>
+        <label class="label" for="talk-date">Date in the story</label>
+        <select id="talk-date" class="field" aria-describedby="talk-options-about" bind:value={date.kind}>
+          <option value="">The world’s date</option>
+          <option value="real">The real date</option>
+          <option value="none">No date</option>
+          <option value="day">A calendar day</option>
+          <option value="words">In your own words</option>
+        </select>
+        {#if date.kind === 'day'}
+          <input class="field" type="date" aria-label="The day" required max="9999-12-31" bind:value={date.day} />
+        {:else if date.kind === 'words'}
+          <input class="field" aria-label="The date in your own words" dir="auto" required maxlength={DATE_CHARS_MAX} autocomplete="off" placeholder="the third day of Frost" bind:value={date.words} />
+        {/if}
+      </div>
+      <p id="talk-options-about" class="soft">
+        {company.world?.model === null ? 'The length and the date also need a language model.' : 'A character from a role-play card is told no date unless you choose one.'}
       </p>
     </div>
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
@@ -58,6 +99,22 @@
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: var(--s3);
+  }
+  .options {
+    display: flex;
+    flex-wrap: wrap;
+    gap: var(--s3);
+  }
+  .options > div {
+    flex: 1 1 11rem;
+    min-width: 0;
+  }
+  .options p {
+    flex-basis: 100%;
+    margin-top: calc(-1 * var(--s2));
+  }
+  select + input {
+    margin-top: var(--s2);
   }
   textarea {
     padding-block: var(--s2);
