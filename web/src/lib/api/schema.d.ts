@@ -5275,6 +5275,8 @@ export interface components {
              * @description When it began.
              */
             createdAt: string;
+            /** @description The story's date; left out if none was chosen. */
+            date?: string;
             /**
              * Format: date-time
              * @description When it was closed.
@@ -5296,6 +5298,8 @@ export interface components {
              * @description The id of the persona that the person appears as; left out if there is none.
              */
             persona?: string;
+            /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
+            replyLength?: string;
             /** @description What it is about. */
             title?: string | null;
             /**
@@ -5931,7 +5935,7 @@ export interface components {
             tokensPerDayMax?: number | null;
         };
         /**
-         * @description A change to a line: give exactly one of the two fields.
+         * @description A change to a line: give exactly one of the fields.
          * @example {
          *       "content": "Is the sky clear tomorrow?"
          *     }
@@ -5939,6 +5943,8 @@ export interface components {
         LineChange: {
             /** @description The new text. */
             content?: string | null;
+            /** @description True: return a line that is `withheld` to the characters' prompts. */
+            restore?: boolean | null;
             /** @description The version to choose, counted from 0. */
             version?: number | null;
         };
@@ -5964,6 +5970,8 @@ export interface components {
             deleted?: boolean | null;
             /** @description True if a fallback dialect wrote it instead of the character's own. */
             fallback: boolean;
+            /** @description The name that you had when you said it, if you have changed your persona since. */
+            from?: string | null;
             /** @description Where to get help; shown with a line that speaks of a danger, or with its answer if a model has noticed one. */
             help?: string | null;
             /**
@@ -5999,6 +6007,11 @@ export interface components {
             versions?: string[] | null;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
+            /**
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
+             *     With the first two, it can be restored. Frames and exports don't have this field.
+             */
+            withheld?: string | null;
         };
         /** @description One page of a list. */
         List_BundledWorld: {
@@ -7150,6 +7163,8 @@ export interface components {
             blank?: boolean | null;
             /** @description Id or slug of the character. */
             character: string;
+            /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
+            date?: string | null;
             /** @description The `number` of one of the `greetings` of the character. Defaults to 0. */
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. */
@@ -7159,6 +7174,8 @@ export interface components {
              * @description The id of the persona that you appear as. Without one, you are yourself.
              */
             persona?: string | null;
+            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
+            reply_length?: string | null;
             /** @description The title shown in lists. Defaults to the beginning of your first line. */
             title?: string | null;
             /** @description Slug of the world, if several have a character with this slug. */
@@ -7927,6 +7944,11 @@ export interface components {
             whisper: boolean;
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
+            /**
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
+             *     With the first two, it can be restored. Frames and exports don't have this field.
+             */
+            withheld?: string | null;
         };
         /** @description Somebody's rooms. */
         RoomList: {
@@ -7994,6 +8016,8 @@ export interface components {
              * @description Join those who talk in this conversation.
              */
             conversation?: string | null;
+            /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
+            date?: string | null;
             /** @description The `number` of one of the `greetings` of the first character. Defaults to 0. */
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. */
@@ -8005,6 +8029,8 @@ export interface components {
             persona?: string | null;
             /** @description Join those who are at the place of this slug. */
             place?: string | null;
+            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
+            reply_length?: string | null;
             /** @description The title shown in lists. Defaults to the names of the characters. */
             title?: string | null;
             /** @description Slug of the world, if several could be meant. */
@@ -8623,6 +8649,8 @@ export interface components {
         TalkOptionsShape: {
             /** @description It began without what the characters know from other talks. */
             blank: boolean;
+            /** @description The story's date; left out if none was chosen. */
+            date?: string;
             /** @description The words of the (first) character that come before line 1; null if there are none. */
             greeting: string | null;
             /** @description Which of the character's `greetings` that is. */
@@ -8634,6 +8662,8 @@ export interface components {
              * @description The id of the persona that you appear as; left out if you are yourself.
              */
             persona?: string;
+            /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
+            reply_length?: string;
             /**
              * @description Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
              *     owner of a room that began as one or has an author's note.
@@ -8675,6 +8705,8 @@ export interface components {
          *     }
          */
         TalkWish: {
+            /** @description The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date. */
+            date?: string | null;
             /** @description The `number` of one of the `greetings` of the (first) character. */
             greeting?: number | null;
             /** @description An author's note, which a language model is given with every line. An empty one removes it. */
@@ -8684,6 +8716,8 @@ export interface components {
              *     chooses their own.
              */
             persona?: string | null;
+            /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
+            reply_length?: string | null;
             /**
              * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
              *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
@@ -24533,7 +24567,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note` */
+            /** @description `invalid_room`, `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -24943,7 +24977,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -27067,7 +27101,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -27397,7 +27431,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_title`, `invalid_greeting`, `invalid_note` */
+            /** @description `invalid_title`, `invalid_greeting`, `invalid_note`, `invalid_date` */
             422: {
                 headers: {
                     [name: string]: unknown;

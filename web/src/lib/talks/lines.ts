@@ -11,8 +11,9 @@ export interface Seating {
   heardBy: readonly string[];
 }
 
+const WITHHELD = ['taken_back', 'removed', 'forgotten', 'rewound'] as const;
 /** Why a line is left out of the characters' prompts. */
-export type Withheld = 'taken_back' | 'removed' | 'forgotten' | 'rewound';
+export type Withheld = (typeof WITHHELD)[number];
 
 export interface TalkLine {
   id: string;
@@ -53,7 +54,7 @@ export interface WireLine {
   chosen?: number | null;
   help?: string | null;
   /** Only lists have it. */
-  withheld?: Withheld | null;
+  withheld?: string | null;
   seat?: number;
   from?: string | null;
   to?: readonly string[];
@@ -75,7 +76,7 @@ export function lineOf(wire: WireLine): TalkLine {
     isDeleted: wire.deleted === true,
     versions: count > 1 ? { count, chosen: wire.chosen ?? 0 } : null,
     help: wire.help ?? null,
-    withheld: wire.withheld ?? null,
+    withheld: WITHHELD.find((reason) => reason === wire.withheld) ?? null,
     formerName: seat === undefined && wire.role === 'user' ? from : null,
     seating: seat === undefined ? null : { seat, from: from ?? '', to, isWhisper: whisper, heardBy: heard_by },
   };
