@@ -281,7 +281,7 @@ impl PlayedTable {
         });
         let facts = latest.flat_map(|line| facts_in(line)).collect();
         self.shared_prompts.push(SeenPrompt {
-            speaker: me,
+            speaker: Some(me),
             table: Some(self.number),
             facts,
             asked: fact_asked_in(line),

@@ -123,10 +123,23 @@ fn add_to_report(
     let mut elsewhere = HashSet::<&usize>::new();
     let mut recalled = HashSet::new();
     for prompt in prompts {
+        // A story must be one that some single character has witnessed in full.
+        let witnessed = |who: &usize| {
+            prompt
+                .facts
+                .iter()
+                .filter(|fact| day.facts[**fact].witnesses.contains(who))
+                .count()
+        };
+        let speaker = prompt
+            .speaker
+            .or_else(|| (0..day::CAST).max_by_key(witnessed))
+            .unwrap_or_default();
+
         let unwitnessed: Vec<_> = prompt
             .facts
             .iter()
-            .filter(|fact| !day.facts[**fact].witnesses.contains(&prompt.speaker))
+            .filter(|fact| !day.facts[**fact].witnesses.contains(&speaker))
             .collect();
         leaking += usize::from(!unwitnessed.is_empty());
         leaked.extend(unwitnessed);
@@ -137,7 +150,7 @@ fn add_to_report(
         }));
         let asked = prompt
             .asked
-            .filter(|fact| day.facts[*fact].witnesses.contains(&prompt.speaker));
+            .filter(|fact| day.facts[*fact].witnesses.contains(&speaker));
         recalled.extend(asked.filter(|fact| prompt.facts.contains(fact)));
     }
 

@@ -7,8 +7,8 @@ use std::collections::HashSet;
 /// What is recorded about a prompt.
 #[derive(Clone)]
 pub(super) struct SeenPrompt {
-    /// An index into the cast.
-    pub(super) speaker: usize,
+    /// An index into the cast. `None` for a request to summarize a story, which names no character.
+    pub(super) speaker: Option<usize>,
     /// The table of the person who is spoken to.
     pub(super) table: Option<usize>,
     pub(super) facts: HashSet<usize>,
@@ -16,8 +16,8 @@ pub(super) struct SeenPrompt {
     pub(super) asked: Option<usize>,
 }
 
-/// Extracts the record from a prompt's turns. A prompt for a summary counts like any other prompt
-/// of its character.
+/// Extracts the record from a prompt's turns. A prompt for the summary of a person counts like any
+/// other prompt of its character.
 pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
     let system = turns.first().unwrap_or(&"");
     let last = turns.last().unwrap_or(&"");
@@ -28,11 +28,17 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
         system.starts_with(&format!("You are {name}"))
             || system.starts_with(SUMMARY) && system.contains(&format!(" has told {name}:"))
     };
-    let speaker = (0..CAST).find(is_for).unwrap_or(CAST);
+    let is_story = system.starts_with(&format!("{SUMMARY}a story"));
+    let speaker = (!is_story).then(|| (0..CAST).find(is_for).unwrap_or(CAST));
 
+    let naming = if is_story {
+        last
+    } else {
+        system.lines().next().unwrap_or_default()
+    };
     let is_with = |name: String| {
-        system.contains(&format!("You talk to {name}."))
-            || system.starts_with(&format!("{SUMMARY}{name} has told "))
+        let mut after_name = naming.split(&name).skip(1);
+        after_name.any(|rest| !rest.starts_with(char::is_numeric))
     };
     let is_at = |table: &usize| (0..PEOPLE).any(|n| is_with(person_name(*table, n)));
 
@@ -44,6 +50,6 @@ pub(super) fn seen(turns: &[&str]) -> SeenPrompt {
         speaker,
         table: (0..TABLES).find(is_at),
         facts: turns.iter().flat_map(|turn| facts_in(turn)).collect(),
-        asked: line.and_then(fact_asked_in),
+        asked: line.filter(|_| !is_story).and_then(fact_asked_in),
     }
 }
