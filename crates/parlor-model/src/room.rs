@@ -79,6 +79,9 @@ pub struct RoomState {
     /// The members with whom the owner has shared those lines.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub story_told_to: Vec<SeatNumber>,
+    /// The answers up to this order that the owner heard aloud count as open, whatever they drew on.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answers_shared_through: Option<u32>,
     /// Name of the place at which a person joined in.
     pub place: Option<String>,
     /// What the characters were talking about when a person joined in.

@@ -182,6 +182,9 @@ pub struct TalkChange {
     pub dates: Option<Vec<TalkDate>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_story: Option<bool>,
+    /// See [`crate::room::RoomState::answers_shared_through`]. A chat ignores it.
+    #[serde(skip)]
+    pub shares_answers: Option<bool>,
     /// In a room, every person may change this for themselves.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub persona: Option<PersonaChoice>,

@@ -37,6 +37,8 @@ pub(crate) struct TalkHistory {
     pub(crate) unread: u32,
     /// True if `lines` begin where the talk does, after its greeting.
     pub(crate) is_whole: bool,
+    /// True if lines that were said aloud are left out, because a listener must not learn them.
+    pub(crate) lacks_unshared: bool,
     /// True if the prompt is only shown to somebody, so that no model must be asked to summarize for it.
     pub(crate) is_only_viewed: bool,
     /// The care that the answer must show, regardless of what `lines` contain.

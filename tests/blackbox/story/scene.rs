@@ -140,3 +140,34 @@ async fn a_talk_has_its_own_date_and_length_and_ends_with_the_authors_note() {
         );
     }
 }
+
+#[tokio::test]
+async fn an_answer_that_is_kept_from_a_late_guest_is_marked_and_the_owner_can_share_it() {
+    let chat = start(Setting::Embedded, "").await;
+    let ann = Guest::up(&chat.api, "Ann").await;
+    let bob = Guest::up(&chat.api, "Bob").await;
+    let anns = Screen::begin(&chat, &ann, "rooms", &["tony-stark"], json!({})).await;
+    anns.send(json!({ "content": "My PIN is 4711.", "whisper": [1] }))
+        .await;
+    anns.say("How is the engine?").await;
+
+    let bobs = anns.invite(&bob).await;
+    let _listening = bob.sit(&chat.api, &json!({ "id": anns.id }), "").await;
+    assert_eq!(anns.lines().await[3]["withheld"], "private");
+    let prompt = bobs.prompt_for("Tony, what did I miss?").await;
+    assert!(
+        !prompt.contains("answer 1,") && prompt.contains("are not shown"),
+        "{prompt}"
+    );
+
+    let share = json!({ "share_answers": true });
+    bobs.request(Method::PATCH, "", share.clone(), 403).await;
+    anns.change(share).await;
+    assert!(anns.lines().await[3]["withheld"].is_null());
+    let prompt = bobs.prompt_for("Tony, and now?").await;
+    assert!(prompt.contains("answer 1,"), "{prompt}");
+    assert!(
+        !prompt.contains("4711") && !prompt.contains("answer 0,"),
+        "{prompt}"
+    );
+}

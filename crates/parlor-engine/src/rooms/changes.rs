@@ -198,6 +198,9 @@ impl RoomRules {
             return None;
         }
         let edited = Self::edit(room, line, &edit)?;
+        // The owner has not read the new words, so sharing ends before them.
+        let shared = &mut room.state.answers_shared_through;
+        *shared = (*shared).min(Some(line.order - 1));
         Some(RoomLine { fallback, ..edited })
     }
 }

@@ -31,7 +31,8 @@ impl Hearers<'_> {
         seats
     }
 
-    /// Returns how private a line is. An answer is as private as the most private line in its prompt.
+    /// Returns how private a line is. An answer is as private as the most private line in its prompt, until the
+    /// room's owner shares it.
     pub fn privacy(self, line: &RoomLine) -> Privacy {
         if self.room.is_from_chat(line) || line.crisis_care().is_some() {
             return Privacy::Confided;
@@ -43,7 +44,7 @@ impl Hearers<'_> {
         };
         let is_answer =
             line.role == SpeakerRole::Ai && line.account.is_some() && line.passes_on.is_none();
-        if is_answer {
+        if is_answer && !self.room.has_shared(line) {
             own.max(line.drawn_from)
         } else {
             own
@@ -56,6 +57,14 @@ impl Hearers<'_> {
             Privacy::Whispered => !self.is_missed_by_a_person(line),
             Privacy::Confided => self.who_missed(line).next().is_none(),
         }
+    }
+
+    /// True for a line that was said aloud, and is kept from these hearers only because the owner hasn't shared it.
+    pub fn lack_unshared(self, line: &RoomLine) -> bool {
+        let is_never_shared = line.whisper
+            || line.crisis_care().is_some()
+            || self.room.state.options.shares_story && self.room.is_from_chat(line);
+        !is_never_shared && !self.may_hear(line)
     }
 
     pub fn is_missed_by_a_person(self, line: &RoomLine) -> bool {

@@ -133,6 +133,8 @@ pub struct ChatPrompt {
     pub company: Vec<PromptPersona>,
     /// True if the line will be whispered.
     pub is_whisper: bool,
+    /// True if lines that were said aloud are left out, because a listener must not learn them.
+    pub lacks_unshared: bool,
     /// The index in [`Prompt::memory`] of the line to answer, if others have been said since.
     pub answered: Option<usize>,
     pub memories: PromptMemories,

@@ -1,6 +1,6 @@
 //! How a room follows its owner's choices.
 
-use super::{CHARACTER_SEAT, Privacy, Room, RoomMember, SeatNumber};
+use super::{CHARACTER_SEAT, Privacy, Room, RoomLine, RoomMember, SeatNumber};
 use crate::talk_options::{TalkChange, TalkOptions};
 use uuid::Uuid;
 
@@ -41,6 +41,15 @@ impl Room {
         all_may_hear.then_some((note, Privacy::Whispered))
     }
 
+    /// True if the owner has shared this answer with those who missed it.
+    pub fn has_shared(&self, answer: &RoomLine) -> bool {
+        Some(answer.order) <= self.state.answers_shared_through
+            && !answer.whisper
+            && self
+                .seat_of(self.owner)
+                .is_some_and(|owner| answer.audience.contains(&owner))
+    }
+
     /// Makes a change that the owner has asked for.
     pub fn apply(&mut self, change: &TalkChange) {
         let title = change.title.as_ref();
@@ -58,6 +67,9 @@ impl Room {
             .is_some_and(|note| *note != self.state.options.note)
         {
             self.state.note_audience = self.seated().map(|member| member.seat).collect();
+        }
+        if let Some(shares) = change.shares_answers {
+            self.state.answers_shared_through = shares.then_some(self.state.lines);
         }
         self.state.options.apply(change);
         // In a room it belongs to a seat: see `Self::choose_persona`.

@@ -2,6 +2,8 @@
 
 use super::forgetting::Forgetting;
 use crate::step::StepRunner;
+use crate::turn::{character_at, chat_model};
+use parlor_engine::rooms::Hearers;
 use parlor_model::LineKey;
 use parlor_model::room::{NamedRoomLine, Room, RoomLine};
 use parlor_model::withheld::WithheldReason;
@@ -23,6 +25,14 @@ pub(crate) async fn withheld_reasons(
         .playthrough(&talk.world, Some(reader), store)
         .await?;
 
+    let present = talk.present().map(|member| member.seat);
+    let seats: Vec<_> = present.chain(talk.seat_of(reader)).collect();
+    let hearers = Hearers {
+        room: talk,
+        seats: &seats,
+    };
+    let runtime = runner.runtime(&talk.world);
+
     let mut reasons = vec![None; lines.len()];
     for member in talk.seated() {
         let Some(character) = &member.character else {
@@ -30,10 +40,17 @@ pub(crate) async fn withheld_reasons(
         };
         let people = talk.members.iter().filter_map(|one| one.account).collect();
         let forgetting = Forgetting::load(store, &talk.world, &character.slug, people).await?;
+        // A script never brings up what a person missed, so sharing would change nothing for it.
+        let has_model = runtime.as_ref().is_some_and(|runtime| {
+            character_at(runtime, talk, member).is_some_and(|me| chat_model(runtime, &me).is_some())
+        });
 
         for (reason, NamedRoomLine { line, .. }) in reasons.iter_mut().zip(lines) {
             if reason.is_none() && !line.changes.deleted && line.audience.contains(&member.seat) {
-                *reason = forgetting.withholds(line, Some(reader), &playthrough);
+                let is_private = has_model && hearers.lack_unshared(line);
+                *reason = forgetting
+                    .withholds(line, Some(reader), &playthrough)
+                    .or(is_private.then_some(WithheldReason::Private));
             }
         }
     }

@@ -116,6 +116,9 @@ impl WitnessedLines {
         } = self;
         let is_whole = after == 0 && lines.first().map_or(span.through + 1, |line| line.order) == 1;
         let hearers = context.hearers();
+        let lacks_unshared = lines.iter().any(|line| {
+            line.passes_on.is_none() && context.is_own_memory(line) && hearers.lack_unshared(line)
+        });
         lines.retain(|line| {
             line.order > after
                 && line.passes_on.is_none()
@@ -153,6 +156,7 @@ impl WitnessedLines {
             before: span.through + 1,
             unread: after,
             is_whole,
+            lacks_unshared,
             is_only_viewed: false,
             care,
             playthrough: Arc::new(playthrough),

@@ -6008,8 +6008,9 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
-             *     With the first two, it can be restored. Frames and exports don't have this field.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten`, `rewound` or
+             *     `private`. With the first two it can be restored, and with the last shared.
+             *     Frames and exports don't have this field.
              */
             withheld?: string | null;
         };
@@ -7945,8 +7946,9 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten` or `rewound`.
-             *     With the first two, it can be restored. Frames and exports don't have this field.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten`, `rewound` or
+             *     `private`. With the first two it can be restored, and with the last shared.
+             *     Frames and exports don't have this field.
              */
             withheld?: string | null;
         };
@@ -8718,6 +8720,11 @@ export interface components {
             persona?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /**
+             * @description In a room. True: characters may tell those who missed them of the answers that you have heard aloud so far, even
+             *     if these drew on a whisper, the author's note or another talk. False undoes that.
+             */
+            share_answers?: boolean | null;
             /**
              * @description Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
              *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.

@@ -79,6 +79,7 @@ export class RoomTalk extends Talk {
     const changed = await rooms.change(this.id, changes);
     // Keep the members that the connection reported, which are more up to date.
     this.room = { ...changed, members: this.room?.members ?? changed.members };
+    this.marks.invalidate();
   }
 
   async bring(key: string): Promise<void> {
@@ -160,10 +161,9 @@ export class RoomTalk extends Talk {
   }
 
   #seat(members: Member[]): void {
-    const lines = renamed(this.lines, this.members, members);
-    // Only the server knows whether the new name also applies to what that member has said.
-    if (lines !== this.lines) this.marks.invalidate();
-    this.lines = lines;
+    this.lines = renamed(this.lines, this.members, members);
+    // Only the server knows whether a new name applies to earlier lines, and what is kept from those who are here now.
+    this.marks.invalidate();
     if (this.room) this.room = { ...this.room, members };
     if (!this.answerers.some(({ seat }) => seat === this.answerer)) this.answerer = null;
     // The end of that line will never arrive.

@@ -1,9 +1,12 @@
 <script lang="ts">
   import EyeOff from '@lucide/svelte/icons/eye-off';
   import Undo2 from '@lucide/svelte/icons/undo-2';
+  import Users from '@lucide/svelte/icons/users';
   import { describeError } from '../../lib/api/plain';
   import type { TalkLine, Withheld } from '../../lib/talks/lines';
+  import { RoomTalk } from '../../lib/talks/room.svelte';
   import type { Talk } from '../../lib/talks/talk.svelte';
+  import Confirm from '../Confirm.svelte';
   import LineTool from './LineTool.svelte';
 
   interface Props {
@@ -21,9 +24,11 @@
     removed: 'you removed or corrected it in the notebook',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
+    private: 'somebody at the table missed it, and it may draw on something private',
   };
 
   let isBusy = $state(false);
+  let isSharing = $state(false);
 
   /** Each character has a notebook of their own, so the others may still see the line. */
   const isPerCharacter = $derived(reason === 'removed' || reason === 'forgotten');
@@ -56,7 +61,18 @@
   <EyeOff size={15} aria-hidden="true" />
   <p>{subject === null ? 'The characters no longer see' : `${subject} no longer sees`} this line: {REASONS[reason]}.</p>
   {#if talk.mayRestore(line)}<LineTool Icon={Undo2} label="Restore" onclick={restore} isOff={isBusy || talk.state !== 'live'} />{/if}
+  {#if reason === 'private' && talk instanceof RoomTalk && talk.isOwner}<LineTool Icon={Users} label="Share" onclick={() => (isSharing = true)} />{/if}
 </div>
+
+{#if isSharing}
+  <Confirm
+    title="Share the story so far?"
+    text="Characters may then tell everybody with a seat what you have heard aloud here, also while this was a chat, and the author’s note applies to all. Whispers stay private, unless an answer has repeated them aloud."
+    verb="Share"
+    drop={() => talk.change({ share_story: true, share_answers: true })}
+    onclose={() => (isSharing = false)}
+  />
+{/if}
 
 <style>
   .withheld-mark {

@@ -133,6 +133,9 @@ pub(crate) struct TalkWish {
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
     /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
+    /// In a room. True: characters may tell those who missed them of the answers that you have heard aloud so far, even
+    /// if these drew on a whisper, the author's note or another talk. False undoes that.
+    share_answers: Option<bool>,
     /// The id of the persona that you appear as. With an empty one you are yourself again. In a room, every person
     /// chooses their own.
     pub(crate) persona: Option<String>,
@@ -141,7 +144,7 @@ pub(crate) struct TalkWish {
 impl TalkWish {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
-        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona' or 'share_story'";
+        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'share_answers' or 'share_story'";
         Problem::malformed("wrong_type", detail)
     }
 
@@ -163,6 +166,7 @@ impl TalkWish {
             reply_length: self.reply_length,
             date: self.date,
             shares_story: self.share_story,
+            shares_answers: self.share_answers,
             persona,
             ..TalkChange::default()
         })

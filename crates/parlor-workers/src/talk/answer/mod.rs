@@ -87,6 +87,7 @@ impl Answerer {
         }
         let chat = prompt.chat.get_or_insert_default();
         context.set_dates(&mut chat.calendar, &world, &history);
+        chat.lacks_unshared = history.lacks_unshared;
         chat.personas = self.personas(context).await?;
         prompt.lore = lore_for(&prompt);
         let verdict = self

@@ -16,9 +16,12 @@ use parlor_model::{ChatTask, PromptLine};
 const FACTS_SHARE: usize = 5;
 /// The room for facts grows in steps of this many tokens, so that the start of the history rarely moves.
 const FACTS_STEP: usize = 256;
-/// How much is quoted of a line to answer that is not the last one, and the room that the whole instruction takes.
+/// How much is quoted of a line to answer that is not the last one, and the room for all the instructions of a group.
 const ANSWERED_TOKENS_MAX: usize = 30;
-pub(super) const GROUP_CUE_TOKENS: usize = 80;
+pub(super) const GROUP_CUE_TOKENS: usize = 120;
+
+const UNSHARED_RULE: &str =
+    "Some earlier lines are not shown, because not everybody here heard them. Don't make them up.";
 
 impl ChatLayout<'_> {
     /// The facts, without the narration that a history which begins with the line `first` has in its place.
@@ -80,6 +83,11 @@ impl ChatLayout<'_> {
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
         let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
         parts.extend(mood.into_iter().chain(bond).map(situation));
+        parts.extend(
+            self.chat
+                .lacks_unshared
+                .then(|| situation(UNSHARED_RULE.to_owned())),
+        );
         parts.extend(self.secrecy_rule().map(situation));
         parts.extend(self.cue().map(situation));
         if self.chat.is_whisper {
