@@ -102,7 +102,8 @@ impl RoomRules {
                 "" if !said.text.is_empty() => Addressing::to_everyone(),
                 own_words => Addressing::of(room, own_words, said.seat),
             };
-            addressing.of_person(room, said.seat, self.waiting_for(room, said.seat))
+            let waiting = self.waiting_for(room, said.seat, &addressing);
+            addressing.of_person(room, said.seat, waiting)
         } else {
             said.to
         };

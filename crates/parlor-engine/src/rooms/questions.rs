@@ -10,12 +10,24 @@ impl RoomRules {
         note_change(room, last);
     }
 
-    /// The character who has just asked this person something, or whose greeting they are about to answer.
-    pub(super) fn waiting_for(&self, room: &Room, person: SeatNumber) -> Option<SeatNumber> {
+    /// The character who has just asked this person something, or whose greeting they are about to answer. For a
+    /// line that follows up, it is otherwise the one whose answer to them was the last thing said.
+    pub(super) fn waiting_for(
+        &self,
+        room: &Room,
+        person: SeatNumber,
+        line: &Addressing,
+    ) -> Option<SeatNumber> {
         if room.state.lines == 0 {
             return room.greeting(&self.world).map(|(greeter, _)| greeter);
         }
-        room.state.asked_by.get(&person).copied()
+
+        let state = &room.state;
+        let partner = state
+            .partners
+            .get(&person)
+            .filter(|partner| line.follows_up() && state.spoke.get(partner) == Some(&state.lines));
+        state.asked_by.get(&person).or(partner).copied()
     }
 }
 

@@ -228,6 +228,7 @@ fn the_character_who_has_asked_a_person_something_gets_the_reply() {
             "Ann",
             "\"Would you like to see it?\" *He holds the door open.*",
         ),
+        ("Ann", "Tell me whether you want to see it."),
         ("Bob", "Ann, you are quiet. Would you like to see it?"),
     ] {
         for (reply, expected) in [
@@ -241,6 +242,24 @@ fn the_character_who_has_asked_a_person_something_gets_the_reply() {
             assert_eq!(table.play(question).len(), 1, "the others wait");
             assert_eq!(table.answering(reply), expected, "{question} {reply}");
         }
+    }
+}
+
+#[test]
+fn a_follow_up_goes_to_the_character_who_has_just_answered() {
+    for (line, expected) in [
+        ("Why not?", "Professor Oak"),
+        ("You are joking.", "Professor Oak"),
+        ("Do you trust Ross?", "Professor Oak"),
+        ("What do you think of Ross?", "Professor Oak"),
+        ("Don't tell Ross.", "Professor Oak"),
+        ("Can you fix the valve Ross?", "Ross"),
+        ("Does anybody like dinosaurs?", "Ross"),
+    ] {
+        let mut table = Table::new(&json!({ "lines_max": 1 }), &["Ann"], 7);
+        table.say("Ann", "Oak, how is the engine?", &[]);
+        table.play("We cannot fly.");
+        assert_eq!(table.answering(line), expected, "{line}");
     }
 }
 

@@ -5,10 +5,10 @@ mod name_use;
 mod plain_words;
 
 use everyone::ToEveryone;
-use name_use::{NameUse, dismisses};
+use name_use::{NameUse, dismisses, is_request};
 use parlor_model::room::{Room, RoomMember, SeatNumber};
 use parlor_model::words::{self, Word, is_filler};
-use plain_words::{Namesake, only_greets};
+use plain_words::{Namesake, is_among, only_greets};
 
 /// Characters that end a clause.
 const PUNCTUATION: [char; 21] = [
@@ -36,6 +36,9 @@ pub(super) struct Addressing {
 struct AddressedSentence {
     names: Vec<(SeatNumber, NameUse)>,
     is_question: bool,
+    is_request: bool,
+    /// True if it is put to whoever cares to answer.
+    is_open: bool,
     /// False if it only greets, thanks or calls somebody.
     has_content: bool,
     /// False if it consists of names.
@@ -119,6 +122,8 @@ impl Addressing {
             self.everyone = self.everyone.max(everyone);
             sentence.has_content |= !only_greets(&said, is_name);
             sentence.has_other_words |= said.iter().any(|word| !is_name(&word.text));
+            sentence.is_request |= is_request(&said);
+            sentence.is_open |= said.iter().any(|word| is_among("anyone anybody", word));
             sentence.says_you |= said.iter().any(|word| word.text == "you");
 
             let mentions = mentions(names, &name_words(names, clause, &said, has_capitals));
@@ -177,10 +182,21 @@ impl Addressing {
             .find(can_answer)
     }
 
+    /// True if the line turns to whoever has just spoken, unless it addresses somebody else: "Why not?", "You are right."
+    pub(super) fn follows_up(&self) -> bool {
+        self.sentences.iter().all(|one| !one.is_open)
+            && self.sentences.iter().any(|one| {
+                one.is_question || one.is_request || one.says_you || !one.dismissed.is_empty()
+            })
+    }
+
     /// Whom the line's last question is put to: those whom it calls, or else those who were called last before it. The
     /// list is empty if that is nobody. `None` if the line asks nothing.
     pub(super) fn asked(&self) -> Option<Vec<SeatNumber>> {
-        let question = self.sentences.iter().rposition(|one| one.is_question)?;
+        let question = self
+            .sentences
+            .iter()
+            .rposition(|one| one.is_question || one.is_request)?;
         let mut calls = self.sentences[..=question]
             .iter()
             .map(|one| Vec::from_iter(one.seats(NameUse::Called)));
