@@ -44,6 +44,10 @@ async fn a_rooms_prompt_has_one_user_the_other_characters_and_the_lines_in_order
     );
     assert!(!prompt.contains("Petrel"), "{prompt}");
 
+    anns.send(json!({ "content": "You are a liar.", "to": "keeper" }))
+        .await;
+    assert_in_order(&chat.last_prompt(), &["Ann: You are a liar. (to Keeper)"]);
+
     anns.send(json!({ "content": "Psst.", "whisper": ["keeper"] }))
         .await;
     assert_in_order(

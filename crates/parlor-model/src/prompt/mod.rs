@@ -118,6 +118,8 @@ pub struct ChatPrompt {
     pub stand_ins: Vec<usize>,
     /// The marks of the lines of [`Prompt::memory`] that were whispered or that a listener missed, by index.
     pub marks: BTreeMap<usize, HearingMark>,
+    /// Whom a person's line of [`Prompt::memory`] was said to, by index, if its words don't name them.
+    pub addressees: BTreeMap<usize, Name>,
     /// The number of the card's greeting that opened the talk, if it is known.
     pub greeting: Option<usize>,
     /// The author's note of the talk.

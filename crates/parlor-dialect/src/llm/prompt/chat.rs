@@ -263,7 +263,12 @@ impl<'a> ChatLayout<'a> {
         let interlude = self
             .interlude_before(index)
             .map_or(0, |note| TURN_TOKENS + estimate(&note));
-        TURN_TOKENS + labels + before + interlude + estimate(&line.text)
+        TURN_TOKENS
+            + labels
+            + before
+            + interlude
+            + estimate(&line.text)
+            + estimate(&self.mark_after(index))
     }
 
     /// What the person is called in sentences about them.
@@ -391,7 +396,10 @@ impl<'a> ChatLayout<'a> {
             let words = hearing + &words;
             let (role, words) = match is_own {
                 true => (TurnRole::Assistant, words),
-                false if self.is_group => (TurnRole::User, shaped::with_labels(line, &words)),
+                false if self.is_group => (
+                    TurnRole::User,
+                    shaped::with_labels(line, &words) + &self.mark_after(*index),
+                ),
                 false => (TurnRole::User, words),
             };
             append(&mut turns, role, Some(data::name(&line.from)), &words);

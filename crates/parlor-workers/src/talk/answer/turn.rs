@@ -10,7 +10,7 @@ use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::story_date::StoryCalendar;
 use parlor_model::world::Style;
-use parlor_model::{ChatTask, Dice, Prompt, Purpose, SpeakerRole, World};
+use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, SpeakerRole, World};
 
 impl TurnContext<'_> {
     /// The greeting comes before the first line, since people see it there and answer it.
@@ -133,15 +133,30 @@ impl TurnContext<'_> {
             .collect()
     }
 
+    /// The one member to whom a person said a line aloud, if there were several and the line doesn't name them.
+    fn unnamed_addressee(&self, line: &RoomLine) -> Option<Name> {
+        let [to] = line.to[..] else {
+            return None;
+        };
+        let is_among_several =
+            line.role == SpeakerRole::User && !line.whisper && line.audience.len() > 2;
+        is_among_several
+            .then(|| self.room.name_at(to, line.at))
+            .filter(|name| !name.split(' ').any(|word| line.text.contains(word)))
+    }
+
     /// Records what the prompt needs to know about each of `lines`, with which it ends.
     fn mark_lines(&self, prompt: &mut Prompt, lines: &[RoomLine]) {
         let greetings = prompt.memory.len() - lines.len();
         let chat = prompt.chat.get_or_insert_default();
         chat.stand_ins.clear();
         chat.marks.clear();
+        chat.addressees.clear();
 
         for (place, line) in (greetings..).zip(lines) {
             chat.times.insert(place, line.said_at());
+            chat.addressees
+                .extend(self.unnamed_addressee(line).map(|name| (place, name)));
             let is_own = line.seat == self.turn.speaker;
             if line.fallback && is_own {
                 chat.stand_ins.push(place);

@@ -28,6 +28,14 @@ impl ChatLayout<'_> {
         }
     }
 
+    /// Says whom the line with this index was meant for. It is empty if the line's words show that.
+    pub(super) fn mark_after(&self, index: usize) -> String {
+        let addressee = self.chat.addressees.get(&index);
+        addressee
+            .map(|name| format!(" (to {})", data::name(name)))
+            .unwrap_or_default()
+    }
+
     /// The note that stands between the line with this index and the one before it.
     pub(super) fn interlude_before(&self, index: usize) -> Option<String> {
         let events = self.narration_before(index);
