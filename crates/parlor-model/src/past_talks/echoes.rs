@@ -72,14 +72,15 @@ struct IntroducedWord<'a> {
 }
 
 impl IntroducedWord<'_> {
-    /// True if an answer that was given at `at`, and has these words and terms, repeats this word by more than chance.
+    /// True if an answer, which has these words and terms, repeats this word by more than chance.
     fn is_echoed(
         &self,
         words: &[String],
         terms: &[Term],
-        at: DateTime<Utc>,
+        answer: &IndexedLine,
         is_one_of_few: bool,
     ) -> bool {
+        let at = answer.line.at;
         if at < self.source.at || self.said_again_at.is_some_and(|again| again <= at) {
             return false;
         }
@@ -95,7 +96,13 @@ impl IntroducedWord<'_> {
             }
             _ if !terms.contains(&self.term) => false,
             WordRarity::Uncommon => is_one_of_few || 2 * shared >= lost.len(),
-            WordRarity::Everyday => 2 * shared > lost.len(),
+            WordRarity::Everyday => {
+                // When an edit exchanges one such word, only the reply is likely to have it from that line.
+                let is_reply = answer
+                    .origin
+                    .is_some_and(|origin| origin.key == self.source.key);
+                2 * shared > lost.len() && (shared > 1 || is_reply || self.source.is_deleted)
+            }
         }
     }
 }
@@ -136,15 +143,15 @@ impl<'a> EchoSearch<'a> {
         }
 
         let mut known_terms = TermCache::default();
-        let mut repeated_in = |answer: &RoomLine| -> Vec<Term> {
-            let words = folded_words(&answer.text);
+        let mut repeated_in = |answer: &IndexedLine| -> Vec<Term> {
+            let words = folded_words(&answer.line.text);
             let mut terms = known_terms.terms(&words);
             terms.dedup();
             terms
                 .iter()
                 .filter_map(|term| by_root.get(&term.root))
                 .flatten()
-                .filter(|word| word.is_echoed(&words, &terms, answer.at, are_few))
+                .filter(|word| word.is_echoed(&words, &terms, answer, are_few))
                 .map(|word| word.term)
                 .collect()
         };
@@ -168,7 +175,7 @@ impl<'a> EchoSearch<'a> {
                 let is_reply = one
                     .origin
                     .is_some_and(|origin| deleted.contains(&origin.key));
-                let repeated = repeated_in(&one.line);
+                let repeated = repeated_in(one);
                 (is_reply || !repeated.is_empty()).then(|| EchoingAnswer {
                     line: one.line.clone(),
                     talk,

@@ -443,3 +443,19 @@ fn a_story_has_no_lines_from_a_crisis() {
     let texts: Vec<_> = lines.iter().map(|one| &one.line.text).collect();
     assert_eq!(texts, ["I take the key.", "It is cold."]);
 }
+
+#[test]
+fn polishing_a_line_withholds_no_later_answer_that_shares_an_everyday_word() {
+    let line = "*I shrug, and glance at the fire.* Two candles.";
+    let index = index_of(&[
+        (1, User, line),
+        (1, Ai, "Two it is."),
+        (1, User, "Who is he?"),
+        (1, Ai, "*She shrugs.* He has two fingers missing."),
+    ]);
+    assert!(echoes(&index, Some(line), "Two candles.").is_empty());
+    assert_eq!(
+        echoes(&index, Some(line), &line.replace("Two", "Three")),
+        ["Two it is."]
+    );
+}
