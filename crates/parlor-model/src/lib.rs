@@ -22,6 +22,7 @@ pub mod conversation;
 pub mod crisis;
 pub mod dice;
 pub mod duration;
+pub mod earlier_personas;
 pub mod effects;
 pub mod encoding;
 pub mod envelope;

@@ -1,6 +1,6 @@
 //! What the owner of a talk may choose for it, and the rules for those choices.
 
-use crate::persona::EarlierPersonas;
+use crate::earlier_personas::EarlierPersonas;
 use crate::story_date::{StoryDate, TalkDate};
 use crate::text::without_invisible;
 use chrono::{DateTime, Utc};

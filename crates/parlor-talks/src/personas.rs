@@ -2,8 +2,9 @@
 
 use crate::{StoredTalk, TalkError, TalkResult, Talks};
 use parlor_model::Session;
+use parlor_model::earlier_personas::EarlierPersonas;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::persona::{EarlierPersonas, Persona};
+use parlor_model::persona::Persona;
 use parlor_model::room::{PERSON_SEAT, Room, TalkChange};
 use parlor_model::talk_options::PersonaChoice;
 use parlor_ports::chat::{ChatError, Visitor};

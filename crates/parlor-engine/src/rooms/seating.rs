@@ -1,9 +1,9 @@
 //! Who has a seat in a room, under which name, and who is at the table.
 
 use super::RoomRules;
+use parlor_model::earlier_personas::EarlierPersonas;
 use parlor_model::likeness::{NameLook, NamesInTalk, is_undisguised};
 use parlor_model::nameless::NAMELESS;
-use parlor_model::persona::EarlierPersonas;
 use parlor_model::room::{
     MemberStanding, PERSON_SEAT, Room, RoomCharacter, RoomMember, RoomTurnKind, SeatNumber,
 };

@@ -5,8 +5,8 @@ use super::{
     SeatNumber, SeatPersona, TalkOptions,
 };
 use crate::conversation::SpeakerRole;
+use crate::earlier_personas::EarlierPersonas;
 use crate::name::Name;
-use crate::persona::EarlierPersonas;
 use crate::session::{Session, SessionLine};
 use std::collections::BTreeMap;
 use uuid::Uuid;

@@ -2,9 +2,9 @@
 //! aloud before each answer that they hear.
 
 use super::{CHARACTER_SEAT, Privacy, Room, SeatNumber, SeatPersona};
+use crate::earlier_personas::EarlierPersona;
 use crate::likeness::look_alike;
 use crate::name::Name;
-use crate::persona::EarlierPersona;
 use chrono::{DateTime, TimeDelta, Utc};
 use uuid::Uuid;
 

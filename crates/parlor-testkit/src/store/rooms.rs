@@ -4,7 +4,7 @@ use super::accounts::made;
 use super::fixture::slug;
 use super::sessions::{ann, at, ben, id};
 use futures::future::join_all;
-use parlor_model::persona::EarlierPersonas;
+use parlor_model::earlier_personas::EarlierPersonas;
 use parlor_model::room::{MemberStanding, Room, RoomLine, RoomMember, RoomState};
 use parlor_model::{AccountId, LineChanges, LineEdit, MessageId, SpeakerRole};
 use parlor_ports::room_store::{RoomCommit, RoomLineFilter};
