@@ -24,7 +24,7 @@
     removed: 'you removed or corrected it in the notebook',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
-    private: 'somebody at the table missed it, and it may draw on something private',
+    private: 'it isn’t shared with everybody here',
   };
 
   let isBusy = $state(false);
