@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_talks_date_overrides_the_games_until_it_is_removed() {
+    fn a_date_set_in_a_talk_overrides_the_game_date_until_it_is_removed() {
         let at = |second| DateTime::from_timestamp(second, 0).unwrap();
         let words = |text: &str| StoryDate::Words(text.to_owned());
         let changes = [(20, "spring"), (40, "summer")].map(|(second, date)| DateChange {

@@ -6,7 +6,7 @@ use crate::llm::tokens::head;
 
 /// The summary takes 1/n of the context, but at most 1/n of the history's room, and at most this many tokens.
 const CONTEXT_SHARE: usize = 8;
-const HISTORY_SHARE: usize = 4;
+const STORY_SHARE_OF_HISTORY: usize = 4;
 const STORY_TOKENS_MAX: usize = 2_500;
 /// Of those, this many are for the heading.
 const HEADING_TOKENS: usize = 24;
@@ -19,7 +19,7 @@ impl ChatLayout<'_> {
     pub(super) fn reserve_story_room(&mut self) {
         if self.chat.in_session {
             self.story_room = (self.limits.context_tokens_max as usize / CONTEXT_SHARE)
-                .min(self.history_tokens / HISTORY_SHARE)
+                .min(self.history_tokens / STORY_SHARE_OF_HISTORY)
                 .min(STORY_TOKENS_MAX);
             self.history_tokens -= self.story_room;
         }
