@@ -119,7 +119,7 @@ pub struct ModelHabits {
     /// After the model has refused a prompt as too long, the longest prompt that it is known to accept, as counted by
     /// [`estimate`].
     pub prompt_tokens_max: Option<u32>,
-    /// A context size that the model certainly has, for use if its provider reports none.
+    /// The context size to assume if the provider reports none.
     pub assumed_context: Option<u32>,
     /// The server accepts tools, but has said that it doesn't show them to the model.
     pub ignores_tools: bool,
