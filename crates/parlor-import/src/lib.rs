@@ -5,6 +5,7 @@
 //! - [`transcript`]: one chat with a character, which is also written here;
 //! - [`network`], [`profiles`], [`texts`]: who follows whom in an experiment, who they are, and what they post.
 
+pub mod archives;
 pub mod card;
 pub mod catalogue;
 pub mod chat;

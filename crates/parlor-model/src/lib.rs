@@ -31,6 +31,7 @@ pub mod hex;
 pub mod http;
 pub mod id;
 pub mod injected_fault;
+pub mod json_extent;
 pub mod json_schema;
 pub mod latency;
 pub mod likeness;

@@ -6,9 +6,10 @@
 //!
 //! The archive may be appended to a JPEG picture, which is how Risu writes cards that look like pictures.
 
+use crate::archives::{has_more_files_than, read_declared};
 use parlor_model::card::limits::{self, ARCHIVE_FILES_MAX, JSON_BYTES_MAX, PICTURE_BYTES_MAX};
 use parlor_model::card::{Card, CardError, Media};
-use std::io::{Cursor, Read};
+use std::io::Cursor;
 use zip::ZipArchive;
 
 /// The card's name in the archive.
@@ -19,8 +20,6 @@ const RATIO_MAX: u64 = 1_000;
 const FILE_SIGNATURE: &[u8; 4] = b"PK\x03\x04";
 /// Maximum number of offsets in a picture that are tried as the start of an archive.
 const STARTS_MAX: usize = 8;
-/// Signature at the start of a file's record in the archive's directory.
-const RECORD_SIGNATURE: &[u8; 4] = b"PK\x01\x02";
 
 type Charx<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
@@ -29,7 +28,11 @@ pub(super) fn is_zip(bytes: &[u8]) -> bool {
 }
 
 /// Reads the card from an archive appended to a picture.
-pub(super) fn read_appended(bytes: &[u8], media: Media) -> Result<Card, CardError> {
+pub(super) fn read_appended(
+    bytes: &[u8],
+    media: Media,
+    unpacked_max: usize,
+) -> Result<Card, CardError> {
     check_count(bytes)?;
     let Some(start) = memchr::memmem::find_iter(bytes, FILE_SIGNATURE)
         .take(STARTS_MAX)
@@ -46,7 +49,7 @@ pub(super) fn read_appended(bytes: &[u8], media: Media) -> Result<Card, CardErro
         )));
     };
 
-    let mut card = read(&bytes[start..])?;
+    let mut card = read(&bytes[start..], unpacked_max)?;
     if card.picture().is_none() {
         card.take_picture(&bytes[..start]);
     }
@@ -62,7 +65,7 @@ fn has_card_in_exif(bytes: &[u8]) -> bool {
             .any(has)
 }
 
-pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
+pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
     check_count(bytes)?;
     let mut archive =
         ZipArchive::new(Cursor::new(bytes)).map_err(|e| CardError::Charx(e.to_string()))?;
@@ -82,14 +85,14 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
         return Err(CardError::NoCharacter(what.to_owned()));
     }
 
-    let json = unpack(&mut archive, CARD_FILE, JSON_BYTES_MAX)?;
+    let json = unpack(&mut archive, CARD_FILE, JSON_BYTES_MAX, unpacked_max)?;
     let mut card = super::from_json(&json)?;
     let icon = card
         .fields()
         .icon()
         .and_then(|icon| icon.embedded_path().map(str::to_owned));
     if let Some(path) = &icon {
-        match unpack(&mut archive, path, PICTURE_BYTES_MAX) {
+        match unpack(&mut archive, path, PICTURE_BYTES_MAX, unpacked_max) {
             Ok(picture) => card.take_picture(&picture),
             Err(error) => card.warn(format!("the picture is left out: {error}")),
         }
@@ -109,23 +112,25 @@ pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
     Ok(card)
 }
 
-/// Rejects a directory that would be too expensive to read. Counts the records actually in the file, because the
-/// count that an archive declares may be false.
 fn check_count(bytes: &[u8]) -> Result<(), CardError> {
-    let records = memchr::memmem::find_iter(bytes, RECORD_SIGNATURE);
-    if records.take(ARCHIVE_FILES_MAX + 1).count() > ARCHIVE_FILES_MAX {
+    if has_more_files_than(bytes, ARCHIVE_FILES_MAX) {
         return Err(CardError::Charx(format!(
-            "it has more than {ARCHIVE_FILES_MAX} files"
+            "it has more than {ARCHIVE_FILES_MAX} files: export the card as PNG or JSON"
         )));
     }
     Ok(())
 }
 
 /// Unpacks the file at `path`. The sizes in the directory are checked but not trusted.
-fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, CardError> {
+fn unpack(
+    archive: &mut Charx<'_>,
+    path: &str,
+    max: usize,
+    unpacked_max: usize,
+) -> Result<Vec<u8>, CardError> {
     let shown: String = path.chars().filter(|c| !c.is_control()).take(100).collect();
     let damaged = |reason: String| CardError::Charx(format!("'{shown}': {reason}"));
-    let mut file = archive.by_name(path).map_err(|error| match error {
+    let file = archive.by_name(path).map_err(|error| match error {
         zip::result::ZipError::FileNotFound => damaged("there is no such file in it".to_owned()),
         other => damaged(other.to_string()),
     })?;
@@ -137,14 +142,14 @@ fn unpack(archive: &mut Charx<'_>, path: &str, max: usize) -> Result<Vec<u8>, Ca
     }
     if file.size() / RATIO_MAX > file.compressed_size() {
         return Err(damaged(format!(
-            "it is compressed by a factor of more than {RATIO_MAX}"
+            "it is compressed by a factor of more than {RATIO_MAX}: export the card as PNG or JSON"
         )));
     }
 
-    let mut bytes = Vec::new();
-    Read::take(&mut file, max as u64 + 1)
-        .read_to_end(&mut bytes)
-        .map_err(|e| damaged(e.to_string()))?;
-    limits::check("a file of the CHARX archive", bytes.len(), max)?;
-    Ok(bytes)
+    let size = usize::try_from(file.size()).unwrap_or(usize::MAX);
+    limits::check("a file of the CHARX archive", size, max)?;
+    if size > unpacked_max {
+        return Err(CardError::TooCompressed(unpacked_max));
+    }
+    read_declared(file, size).map_err(|e| damaged(e.to_string()))
 }

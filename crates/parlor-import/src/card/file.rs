@@ -29,30 +29,13 @@ impl CardFile {
     }
 }
 
-/// Returns the card's JSON without its inline picture, for callers that store the picture separately.
-pub fn without_inline_picture(card: &Card) -> Result<Value, CardError> {
-    let mut json: Value = serde_json::from_str(&card.to_v3_json())
-        .map_err(|error| CardError::Json(error.to_string()))?;
-    let inline = card
-        .fields()
-        .icon()
-        .filter(|icon| icon.uri.starts_with("data:"));
-    let assets = json
-        .pointer_mut("/data/assets")
-        .and_then(Value::as_array_mut);
-    for asset in assets.into_iter().flatten() {
-        if inline.is_some_and(|icon| asset["uri"] == icon.uri) {
-            asset["uri"] = json!("ccdefault:");
-        }
-    }
-    Ok(json)
-}
-
 fn archive(card: &Card, picture: &Picture) -> Result<Vec<u8>, CardError> {
     let ending = picture.media().as_str().trim_start_matches("image/");
     let path = format!("assets/icon/images/main.{ending}");
 
-    let mut json = without_inline_picture(card)?;
+    let json = card.clone().into_v3_without_picture().to_raw();
+    let mut json: Value =
+        serde_json::from_str(json.get()).map_err(|error| CardError::Json(error.to_string()))?;
     let mut assets = json["data"]["assets"]
         .as_array()
         .cloned()

@@ -265,12 +265,12 @@ impl ForeignFormat {
 
 /// Replaces the speaker "You" in examples with the card format's `{{user}}` macro.
 fn with_macros(examples: &str) -> String {
-    let lines = examples.split('\n');
+    let lines = examples.split_inclusive('\n');
     let lines = lines.map(|line| match line.strip_prefix("You:") {
         Some(words) => format!("{{{{user}}}}:{words}"),
         None => line.to_owned(),
     });
-    lines.collect::<Vec<_>>().join("\n")
+    lines.collect()
 }
 
 /// Removes and returns the name; lists of profiles use several different keys for it.

@@ -1,26 +1,42 @@
 //! Reads and recognises lorebooks in files of their own.
 
 use super::text;
-use parlor_model::card::{CardError, Lorebook, Members, limits};
+use parlor_model::card::{Card, CardError, Lorebook, Members, limits};
 
 /// Reads a lorebook from SillyTavern, Chub, Risu, Agnai or NovelAI, a standalone one in version 3 of the card
 /// format, or the one embedded in a card.
 pub fn read_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
+    read_with(bytes, super::read_card)
+}
+
+/// Like [`read_lorebook`], with the limit of [`super::read_uploaded_card`].
+pub fn read_uploaded_lorebook(bytes: &[u8]) -> Result<Lorebook, CardError> {
+    read_with(bytes, super::read_uploaded_card)
+}
+
+fn read_with(
+    bytes: &[u8],
+    read_card: fn(&[u8]) -> Result<Card, CardError>,
+) -> Result<Lorebook, CardError> {
     limits::check("the file", bytes.len(), limits::FILE_BYTES_MAX)?;
     if text::is_json(bytes) {
         limits::check("the lorebook's JSON", bytes.len(), limits::JSON_BYTES_MAX)?;
-        let objects = Members::parse_all(&text::decode(bytes)?)?;
-        let first = objects.first().ok_or(CardError::NoLorebook)?;
+        let text = text::decode(bytes)?;
+        let mut objects = Members::parse_all(&text)?.peekable();
+        let first = objects.peek().ok_or(CardError::NoLorebook)?;
         if is_entry(first) {
             let mut book = Members::default();
-            book.put("entries", &objects);
-            return Ok(Lorebook::new(book));
+            book.put(
+                "entries",
+                &Vec::from_iter(objects.map(|entry| entry.to_raw())),
+            );
+            return Lorebook::new(book);
         }
         if let Some(book) = book_in(first) {
-            return Ok(Lorebook::new(book));
+            return Lorebook::new(book);
         }
     }
-    let card = super::read_card(bytes)?;
+    let card = read_card(bytes)?;
     card.lorebook().ok_or(CardError::NoLorebook)
 }
 
@@ -49,11 +65,16 @@ fn book_in(file: &Members) -> Option<Members> {
 
     let is_story = file.has("scenarioVersion");
     if let Some(book) = file.object("lorebook").filter(|_| is_story) {
-        return book_in(&book);
+        return as_book(&book);
     }
 
+    as_book(file)
+}
+
+/// The object itself, if it lists entries.
+fn as_book(file: &Members) -> Option<Members> {
     let is_card = file.has("first_mes") || file.has("data");
-    let first = file.objects("entries", 1);
-    let are_entries = file.has_items("entries") && first.first().is_none_or(is_entry);
+    let first = file.objects("entries").next();
+    let are_entries = file.has_items("entries") && first.as_ref().is_none_or(is_entry);
     (are_entries && !is_card).then(|| file.clone())
 }

@@ -11,11 +11,13 @@ mod png;
 mod text;
 mod yaml;
 
-pub use file::{CardFile, without_inline_picture};
-pub use lorebook::read_lorebook;
+pub use file::CardFile;
+pub use lorebook::{read_lorebook, read_uploaded_lorebook};
 
+use crate::archives::unpacked_upload_bytes_max;
 use parlor_model::card::{Card, CardError, Media, Members, limits};
 use parlor_model::world::check::CardReaders;
+use std::borrow::Cow;
 
 /// Maximum size of a CHARX archive. It may be larger than other files, because only the card and one picture are
 /// unpacked.
@@ -29,12 +31,21 @@ pub const READERS: CardReaders = CardReaders {
 
 /// Reads a card from a file's bytes: JSON, PNG or CHARX, detected from the content.
 pub fn read_card(bytes: &[u8]) -> Result<Card, CardError> {
+    read_unpacking(bytes, usize::MAX)
+}
+
+/// Like [`read_card`], for a server: the card may only unpack to a small multiple of the file's size.
+pub fn read_uploaded_card(bytes: &[u8]) -> Result<Card, CardError> {
+    read_unpacking(bytes, unpacked_upload_bytes_max(bytes.len()))
+}
+
+fn read_unpacking(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
     check_size(bytes)?;
     match Media::of(bytes) {
-        Some(Media::Png) => png::read(bytes),
-        _ if charx::is_zip(bytes) => charx::read(bytes),
+        Some(Media::Png) => png::read(bytes, unpacked_max),
+        _ if charx::is_zip(bytes) => charx::read(bytes, unpacked_max),
         _ if text::is_json(bytes) => from_json(bytes),
-        Some(media) => charx::read_appended(bytes, media),
+        Some(media) => charx::read_appended(bytes, media, unpacked_max),
         None => from_json(yaml::to_json(bytes)?.as_bytes()),
     }
 }
@@ -48,7 +59,7 @@ pub fn read_cards(bytes: &[u8]) -> Result<Vec<Result<Card, CardError>>, CardErro
     if !text::is_json(bytes) {
         return read_card(bytes).map(|card| vec![Ok(card)]);
     }
-    let mut objects = objects(bytes)?;
+    let mut objects: Vec<_> = objects(&decode(bytes)?)?.collect();
     match objects.len() {
         1 => card_of(objects.remove(0)).map(|card| vec![Ok(card)]),
         _ => Ok(objects.into_iter().map(card_of).collect()),
@@ -67,22 +78,28 @@ fn check_size(bytes: &[u8]) -> Result<(), CardError> {
 
 /// Reads a card from any program's JSON.
 pub fn from_json(json: &[u8]) -> Result<Card, CardError> {
-    let mut objects = objects(json)?;
-    match objects.len() {
-        1 => card_of(objects.remove(0)),
-        several => Err(CardError::Several(several)),
+    let text = decode(json)?;
+    let mut objects = objects(&text)?;
+    let first = objects.next().ok_or(CardError::Unknown)?;
+    match objects.count() {
+        0 => card_of(first),
+        others => Err(CardError::Several(1 + others)),
     }
 }
 
-/// The objects in a JSON file: a single one, or those of a list. Never empty.
-fn objects(json: &[u8]) -> Result<Vec<Members>, CardError> {
+fn decode(json: &[u8]) -> Result<Cow<'_, str>, CardError> {
     limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
-    let objects = Members::parse_all(&text::decode(json)?)?;
-    match objects.first() {
-        None => Err(CardError::Unknown),
-        Some(first) if lorebook::is_entry(first) => Err(foreign::lorebook()),
-        Some(first) => foreign::chat(first).map_or(Ok(objects), Err),
+    text::decode(json)
+}
+
+/// The objects in a JSON file: a single one, or those of a list. Never empty.
+fn objects(json: &str) -> Result<impl Iterator<Item = Members>, CardError> {
+    let mut objects = Members::parse_all(json)?.peekable();
+    let first = objects.peek().ok_or(CardError::Unknown)?;
+    if lorebook::is_entry(first) {
+        return Err(foreign::lorebook());
     }
+    foreign::chat(first).map_or(Ok(objects), Err)
 }
 
 fn card_of(object: Members) -> Result<Card, CardError> {

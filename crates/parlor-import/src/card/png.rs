@@ -14,14 +14,14 @@ use std::io::Read;
 const TEXT_BYTES_MAX: usize = JSON_BYTES_MAX / 3 * 4 + 1024;
 
 /// Reads the card embedded in a picture, along with the picture itself.
-pub(super) fn read(bytes: &[u8]) -> Result<Card, CardError> {
+pub(super) fn read(bytes: &[u8], unpacked_max: usize) -> Result<Card, CardError> {
     let chunks = png::chunks(bytes).map_err(CardError::Png)?;
     let mut first_error = None;
     for keyword in CARD_KEYWORDS {
         let Some(chunk) = chunks.iter().find(|chunk| chunk.is_text(keyword)) else {
             continue;
         };
-        match card_of(chunk) {
+        match card_of(chunk, unpacked_max) {
             Ok(mut card) => {
                 if let Some(reason) = first_error {
                     card.warn(format!("{reason}; the older 'chara' was read instead"));
@@ -47,18 +47,21 @@ fn split_nul(data: &[u8]) -> Option<(&[u8], &[u8])> {
     Some((&data[..at], &data[at + 1..]))
 }
 
-fn inflate(packed: &[u8]) -> Result<Vec<u8>, CardError> {
+fn inflate(packed: &[u8], unpacked_max: usize) -> Result<Vec<u8>, CardError> {
     let mut text = Vec::new();
     ZlibDecoder::new(packed)
-        .take(TEXT_BYTES_MAX as u64 + 1)
+        .take(TEXT_BYTES_MAX.min(unpacked_max) as u64 + 1)
         .read_to_end(&mut text)
         .map_err(|e| CardError::Png(format!("a packed text chunk can't be unpacked: {e}")))?;
     limits::check("a packed text chunk", text.len(), TEXT_BYTES_MAX)?;
+    if text.len() > unpacked_max {
+        return Err(CardError::TooCompressed(unpacked_max));
+    }
     Ok(text)
 }
 
-fn card_of(chunk: &Chunk<'_>) -> Result<Card, CardError> {
-    let mut text = text_of(chunk)?;
+fn card_of(chunk: &Chunk<'_>, unpacked_max: usize) -> Result<Card, CardError> {
+    let mut text = text_of(chunk, unpacked_max)?;
     limits::check("the card's text chunk", text.len(), TEXT_BYTES_MAX)?;
     if text.trim_ascii_start().starts_with(b"{") {
         return super::from_json(&text);
@@ -67,6 +70,7 @@ fn card_of(chunk: &Chunk<'_>) -> Result<Card, CardError> {
     let json = BASE64
         .decode(&text)
         .map_err(|e| CardError::PngCard(format!("it is not base64: {e}")))?;
+    drop(text);
     super::from_json(&json)
 }
 
@@ -80,19 +84,19 @@ fn warn_of_assets(chunks: &[Chunk<'_>], card: &mut Card) {
 }
 
 /// The text of a chunk, unpacked.
-fn text_of(chunk: &Chunk<'_>) -> Result<Vec<u8>, CardError> {
+fn text_of(chunk: &Chunk<'_>, unpacked_max: usize) -> Result<Vec<u8>, CardError> {
     let damaged = || CardError::Png("a text chunk ends too early".to_owned());
     let (_, rest) = split_nul(chunk.data).ok_or_else(damaged)?;
     match &chunk.kind {
         b"tEXt" => Ok(rest.to_vec()),
-        b"zTXt" => inflate(rest.get(1..).ok_or_else(damaged)?),
+        b"zTXt" => inflate(rest.get(1..).ok_or_else(damaged)?, unpacked_max),
         _ => {
             let packed = *rest.first().ok_or_else(damaged)? == 1;
             let rest = rest.get(2..).ok_or_else(damaged)?;
             let (_, rest) = split_nul(rest).ok_or_else(damaged)?;
             let (_, text) = split_nul(rest).ok_or_else(damaged)?;
             if packed {
-                inflate(text)
+                inflate(text, unpacked_max)
             } else {
                 Ok(text.to_vec())
             }

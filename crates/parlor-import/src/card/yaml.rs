@@ -2,19 +2,41 @@
 
 use parlor_model::card::{CardError, limits};
 use parlor_model::encoding;
+use parlor_model::text::grouped;
 use serde_json::{Map, Value};
 use yaml_rust2::parser::{Event, Parser};
 use yaml_rust2::scanner::TScalarStyle;
 
+/// The parser may hold a token of about a hundred bytes for each of these characters before it reports the first value.
+const MARKS: &[u8] = b",[]{}:-?&*!\"'";
+const MARKS_MAX: usize = 30_000;
+
 /// The character as JSON. Lists, nested mappings and aliases become `null`: nothing is expanded.
 pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
-    let text = encoding::decode(bytes)
+    // Decoding may triple the size, so no more is decoded than is needed to recognise a character.
+    let start = &bytes[..bytes.len().min(limits::JSON_BYTES_MAX)];
+    let text = encoding::decode(start)
         .map_err(|_| CardError::Unknown)?
         .text;
     if !is_character(&text) {
         return Err(CardError::Unknown);
     }
-    limits::check("the character's YAML", text.len(), limits::JSON_BYTES_MAX)?;
+    limits::check(
+        "the character's YAML",
+        text.len().max(bytes.len()),
+        limits::JSON_BYTES_MAX,
+    )?;
+    if text
+        .bytes()
+        .filter(|byte| is_costly(*byte))
+        .nth(MARKS_MAX)
+        .is_some()
+    {
+        let max = grouped(MARKS_MAX);
+        return Err(CardError::Yaml(format!(
+            "it has more than {max} punctuation marks: export the character as JSON"
+        )));
+    }
 
     let mut parser = Parser::new_from_str(&text);
     let mut fields = Map::new();
@@ -50,6 +72,11 @@ pub(super) fn to_json(bytes: &[u8]) -> Result<String, CardError> {
             }
         }
     }
+}
+
+/// True for a mark, and for a control character, which takes six bytes in JSON.
+fn is_costly(byte: u8) -> bool {
+    MARKS.contains(&byte) || (byte.is_ascii_control() && !byte.is_ascii_whitespace())
 }
 
 fn is_character(text: &str) -> bool {

@@ -9,8 +9,10 @@ mod silly_tavern;
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
 use parlor_model::card::{CardError, Members};
 use parlor_model::encoding::{UnreadableText, decode};
+use parlor_model::json_extent::{JsonExcess, JsonExtent};
 use parlor_model::session::VERSIONS_MAX;
 use parlor_model::talk_options::NOTE_CHARS_MAX;
+use parlor_model::text::{grouped, shorten};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 
 pub const FILE_BYTES_MAX: usize = 32 << 20;
@@ -19,6 +21,14 @@ const LINES_MAX: usize = 20_000;
 const TEXTS_BYTES_MAX: usize = 16 << 20;
 /// The limit for one text, which is also that of a model's answer.
 const TEXT_CHARS_MAX: usize = 256 << 10;
+/// How much of a name is read.
+const NAME_CHARS_MAX: usize = 100;
+/// Messages are parsed one at a time, so their values need no common limit. The items include hidden and empty messages.
+const EXTENT: JsonExtent = JsonExtent {
+    depth_max: 64,
+    items_max: 3 * LINES_MAX,
+    values_max: usize::MAX,
+};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TranscriptFile {
@@ -71,7 +81,7 @@ pub enum TranscriptError {
     #[error("the chat has no messages")]
     Empty,
     #[error(
-        "a chat can be imported with at most {LINES_MAX} messages and {} MiB of text: split it into several files",
+        "a chat can be imported with at most {} messages and {} MiB of text: split it into several files", grouped(LINES_MAX),
         TEXTS_BYTES_MAX >> 20
     )]
     TooLarge,
@@ -87,7 +97,7 @@ pub struct ReadTranscript {
 
 /// Reads a chat in either format and in any encoding.
 pub fn read_transcript(bytes: &[u8]) -> Result<ReadTranscript, TranscriptError> {
-    let refusal = || match crate::card::read_card(bytes) {
+    let refusal = || match crate::card::read_uploaded_card(bytes) {
         Ok(_) => TranscriptError::Card,
         Err(_) => TranscriptError::Unknown,
     };
@@ -98,42 +108,70 @@ pub fn read_transcript(bytes: &[u8]) -> Result<ReadTranscript, TranscriptError> 
     if !decoded.text.trim_start().starts_with(['{', '[']) {
         return Err(refusal());
     }
-    let objects = Members::parse_all(&decoded.text).map_err(|error| match error {
-        CardError::Json(why) => TranscriptError::Json(why),
-        _ => TranscriptError::Unknown,
-    })?;
+    // A character of a code page may take three bytes when it is decoded.
+    if decoded.text.len() > FILE_BYTES_MAX + TEXTS_BYTES_MAX {
+        return Err(TranscriptError::TooLarge);
+    }
 
-    let first = objects.first().ok_or(TranscriptError::Empty)?;
-    let mut read = match objects.len() {
-        _ if is_of_silly_tavern(first) => silly_tavern::read(&objects)?,
-        1 if is_of_parlor(first) => own::read(first)?,
-        _ if first.has("account") && first.has("sessions") => return Err(TranscriptError::Account),
-        _ => return Err(refusal()),
-    };
-    read.fit()?;
-    Ok(read)
+    let mut objects =
+        Members::parse_within(&decoded.text, EXTENT).map_err(|error| match error {
+            CardError::TooComplex(JsonExcess::Items(_)) => TranscriptError::TooLarge,
+            CardError::TooComplex(excess) => TranscriptError::Json(excess.to_string()),
+            CardError::Json(why) => TranscriptError::Json(why),
+            _ => TranscriptError::Unknown,
+        })?;
+    let first = objects.next().ok_or(TranscriptError::Empty)?;
+
+    if is_of_silly_tavern(&first) {
+        silly_tavern::read(first, objects)
+    } else if is_of_parlor(&first) && objects.next().is_none() {
+        own::read(&first)
+    } else if first.has("account") && first.has("sessions") {
+        Err(TranscriptError::Account)
+    } else {
+        Err(refusal())
+    }
+}
+
+/// Collects the lines of a chat, and stops at the first that exceeds a limit.
+#[derive(Default)]
+struct CollectedLines {
+    lines: Vec<TranscriptLine>,
+    bytes: usize,
+    empty: usize,
+    shortened: usize,
+}
+
+impl CollectedLines {
+    fn push(&mut self, mut line: TranscriptLine) -> Result<(), TranscriptError> {
+        if line.text.trim().is_empty() {
+            self.empty += 1;
+            return Ok(());
+        }
+
+        self.shortened += usize::from(fit_versions(&mut line));
+        line.versions.shrink_to_fit();
+        self.bytes += line.bytes();
+        if self.lines.len() == LINES_MAX || self.bytes > TEXTS_BYTES_MAX {
+            return Err(TranscriptError::TooLarge);
+        }
+        self.lines.push(line);
+        Ok(())
+    }
 }
 
 impl ReadTranscript {
-    /// Leaves out what a chat has no place for, and checks the limits.
-    fn fit(&mut self) -> Result<(), TranscriptError> {
-        let lines = &mut self.chat.lines;
-        let empty = lines
-            .extract_if(.., |line| line.text.trim().is_empty())
-            .count();
-        if lines.is_empty() {
+    /// Adds the lines, and leaves out what a chat has no place for.
+    fn with_lines(mut self, collected: CollectedLines) -> Result<Self, TranscriptError> {
+        if collected.lines.is_empty() {
             return Err(TranscriptError::Empty);
         }
-        let shortened = lines.iter_mut().map(fit_versions).filter(|is| *is).count();
-        let bytes: usize = lines.iter().map(TranscriptLine::bytes).sum();
-        if lines.len() > LINES_MAX || bytes > TEXTS_BYTES_MAX {
-            return Err(TranscriptError::TooLarge);
-        }
+        self.chat.lines = collected.lines;
 
-        self.count("Messages without text, which are left out", empty);
+        self.count("Messages without text, which are left out", collected.empty);
         self.count(
             &format!("Messages that keep only {VERSIONS_MAX} of their versions"),
-            shortened,
+            collected.shortened,
         );
         self.note_dates();
         if self.chat.note.trim().chars().count() > NOTE_CHARS_MAX {
@@ -142,7 +180,7 @@ impl ReadTranscript {
                 "The author's note is left out, because it has more than {NOTE_CHARS_MAX} characters."
             ));
         }
-        Ok(())
+        Ok(self)
     }
 
     /// Drops dates that can't be true, and says which lines will get another date than their own.
@@ -195,6 +233,10 @@ fn fit_versions(line: &mut TranscriptLine) -> bool {
     too_many > 0
 }
 
+fn name_in(object: &Members, key: &str) -> String {
+    shorten(object.text(key).trim(), NAME_CHARS_MAX)
+}
+
 /// Reads the words of the message with this number. `keys` name its text, its versions and the chosen one's index.
 fn line_of(
     message: &Members,
@@ -203,13 +245,13 @@ fn line_of(
     [text, versions, chosen]: [&str; 3],
 ) -> Result<TranscriptLine, TranscriptError> {
     let wrong = |problem| TranscriptError::Line { number, problem };
-    let versions: Vec<Option<String>> = message.get(versions).unwrap_or_default();
+    let versions = message.list(versions).unwrap_or_default();
     let line = TranscriptLine {
         by,
-        text: message.get(text).ok_or(wrong("has no readable text"))?,
+        text: message.string(text).ok_or(wrong("has no readable text"))?,
         versions: versions
             .into_iter()
-            .map(Option::unwrap_or_default)
+            .map(|version| serde_json::from_str(version.get()).unwrap_or_default())
             .collect(),
         chosen: message.get(chosen).unwrap_or(usize::MAX),
         at: None,

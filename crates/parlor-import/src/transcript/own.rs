@@ -1,6 +1,6 @@
 //! Parlor's file of one chat: a JSON object whose fields are named as in the export of an account.
 
-use super::{ReadTranscript, TranscriptError, line_of};
+use super::{CollectedLines, ReadTranscript, TranscriptError, line_of, name_in};
 use parlor_model::card::Members;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
@@ -45,10 +45,11 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
     {
         return Err(TranscriptError::Newer);
     }
-    let messages: Vec<Members> = file.get("lines").ok_or(TranscriptError::Unknown)?;
+    let messages = file.list("lines").ok_or(TranscriptError::Unknown)?;
 
-    let mut lines = Vec::new();
-    for (number, message) in (1..).zip(&messages) {
+    let mut lines = CollectedLines::default();
+    for (number, message) in (1..).zip(messages) {
+        let message = &Members::of(message).ok_or(TranscriptError::Unknown)?;
         let by = match message.text("role").as_str() {
             _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
             "user" => TranscriptSpeaker::Person,
@@ -61,19 +62,20 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         lines.push(TranscriptLine {
             at: message.get("timestamp"),
             ..line_of(message, number, by, ["content", "versions", "chosen"])?
-        });
+        })?;
     }
 
     let chat = ChatTranscript {
-        title: file.get("title"),
-        character: file.text("character"),
-        person: file.text("person"),
+        title: file.string("title"),
+        character: name_in(file, "character"),
+        person: name_in(file, "person"),
         note: file.text("note"),
         is_blank: file.get("blank").unwrap_or_default(),
-        lines,
+        lines: Vec::new(),
     };
-    Ok(ReadTranscript {
+    ReadTranscript {
         chat,
         notes: Vec::new(),
-    })
+    }
+    .with_lines(lines)
 }

@@ -1,11 +1,10 @@
 //! SillyTavern's file of one chat: a header, then one message on each line.
 
-use super::{ReadTranscript, TranscriptError, line_of};
+use super::{CollectedLines, ReadTranscript, TEXT_CHARS_MAX, TranscriptError, line_of, name_in};
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::card::{Members, with_names};
 use parlor_model::nameless::NAMELESS;
-use parlor_model::text::shorten;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
 use serde_json::{Value, json};
 
@@ -13,8 +12,6 @@ use serde_json::{Value, json};
 const NARRATOR: &str = "narrator";
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
-/// How much of a name is read.
-const NAME_CHARS_MAX: usize = 100;
 
 pub(super) fn write(chat: &ChatTranscript) -> String {
     let began = chat
@@ -54,11 +51,18 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     message
 }
 
-pub(super) fn read(objects: &[Members]) -> Result<ReadTranscript, TranscriptError> {
-    let (header, messages) = match objects.split_first() {
-        Some((first, rest)) if !first.has("mes") => (first.clone(), rest),
-        _ => (Members::default(), objects),
+pub(super) fn read(
+    first: Members,
+    rest: impl Iterator<Item = Members>,
+) -> Result<ReadTranscript, TranscriptError> {
+    let (header, first) = if first.has("mes") {
+        (Members::default(), Some(first))
+    } else {
+        (first, None)
     };
+    let messages = first.into_iter().chain(rest);
+
+    let mut lines = CollectedLines::default();
     let mut read = ReadTranscript::default();
     let chat = &mut read.chat;
     chat.note = header
@@ -70,6 +74,7 @@ pub(super) fn read(objects: &[Members]) -> Result<ReadTranscript, TranscriptErro
     let mut without_zone = 0;
     let mut with_attachment = 0;
     for (number, message) in (1..).zip(messages) {
+        let message = &message;
         // SillyTavern shows these to its user, but not to the model.
         if message.get("is_system") == Some(true) {
             hidden += 1;
@@ -77,7 +82,7 @@ pub(super) fn read(objects: &[Members]) -> Result<ReadTranscript, TranscriptErro
         }
 
         let by = speaker_of(message);
-        let name = shorten(message.text("name").trim(), NAME_CHARS_MAX);
+        let name = name_in(message, "name");
         match by {
             TranscriptSpeaker::Person if chat.person.is_empty() => chat.person = name,
             TranscriptSpeaker::Character if chat.character.is_empty() => chat.character = name,
@@ -93,10 +98,14 @@ pub(super) fn read(objects: &[Members]) -> Result<ReadTranscript, TranscriptErro
         without_zone += usize::from(at != exact);
         with_attachment += usize::from(has_attachment(message));
         let line = line_of(message, number, by, ["mes", "swipes", "swipe_id"])?;
-        chat.lines.push(TranscriptLine { at, ..line });
+        lines.push(TranscriptLine { at, ..line })?;
     }
 
     name_speakers(chat, &header);
+    if let Some(greeting) = lines.lines.first_mut() {
+        fill_in_names(greeting, chat)?;
+    }
+
     read.count("Hidden and system messages, which are left out", hidden);
     read.count(
         "Messages whose time has no zone, and is taken as UTC",
@@ -106,14 +115,12 @@ pub(super) fn read(objects: &[Members]) -> Result<ReadTranscript, TranscriptErro
         "Messages whose attached picture, file or reasoning is left out",
         with_attachment,
     );
-    Ok(read)
+    read.with_lines(lines)
 }
 
 fn has_attachment(message: &Members) -> bool {
     let extra = message.object("extra").unwrap_or_default();
-    let nothing = [Value::Null, json!(""), json!([])];
-    let mut values = ATTACHED.iter().filter_map(|key| extra.get::<Value>(key));
-    values.any(|value| !nothing.contains(&value))
+    extra.names().any(|name| ATTACHED.contains(&name))
 }
 
 fn speaker_of(message: &Members) -> TranscriptSpeaker {
@@ -137,26 +144,37 @@ fn exact_time(text: &str) -> Option<DateTime<Utc>> {
     zoned.or_else(|| DateTime::from_timestamp_millis(text.parse().ok()?))
 }
 
-/// Takes from the header the names that no message has, and fills them in. A greeting is stored with its macros.
+/// Takes from the header the names that no message has.
 fn name_speakers(chat: &mut ChatTranscript, header: &Members) {
     for (name, key) in [
         (&mut chat.person, "user_name"),
         (&mut chat.character, "character_name"),
     ] {
         if name.is_empty() && header.text(key) != UNUSED {
-            *name = shorten(header.text(key).trim(), NAME_CHARS_MAX);
+            *name = name_in(header, key);
         }
     }
+}
 
+/// SillyTavern stores a greeting with its macros.
+fn fill_in_names(
+    greeting: &mut TranscriptLine,
+    chat: &ChatTranscript,
+) -> Result<(), TranscriptError> {
     let character = Some(chat.character.as_str()).filter(|name| !name.is_empty());
     let person = if chat.person.is_empty() {
         NAMELESS
     } else {
         &chat.person
     };
-    if let Some(greeting) = chat.lines.first_mut() {
-        for text in greeting.versions.iter_mut().chain([&mut greeting.text]) {
-            *text = with_names(text, character, person);
+
+    let name_bytes = person.len().max(chat.character.len());
+    for text in greeting.versions.iter_mut().chain([&mut greeting.text]) {
+        if text.matches("{{").count() * name_bytes > TEXT_CHARS_MAX {
+            let problem = "has macros for more than 262,144 characters";
+            return Err(TranscriptError::Line { number: 1, problem });
         }
+        *text = with_names(text, character, person);
     }
+    Ok(())
 }

@@ -94,7 +94,7 @@ fn a_refusal_names_its_cause() {
         (tavern(&[by("Ann", "a\0b")]), "NUL"),
         (
             tavern(&vec![by("Ann", "Hi."); 20_001]),
-            "at most 20000 messages",
+            "at most 20,000 messages",
         ),
         (
             json!({ "name": "Orla", "first_mes": "Hi." }).to_string(),

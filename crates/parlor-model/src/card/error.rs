@@ -1,5 +1,8 @@
 //! Why a file is not a card.
 
+use crate::json_extent::JsonExcess;
+use crate::text::{byte_size, grouped};
+
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CardError {
     #[error(
@@ -16,14 +19,23 @@ pub enum CardError {
     #[error("this is not a lorebook: it has no list of 'entries'")]
     NoLorebook,
     /// A limit in [`super::limits`] was exceeded.
-    #[error("{what} is too large: at most {} are read", size(*max))]
+    #[error("{what} is too large: at most {} are read; remove pictures or lorebook entries from the card", byte_size(*max))]
     TooLarge {
         what: &'static str,
         /// The limit, in bytes.
         max: usize,
     },
-    #[error("a card can have at most {max} {what}: remove some")]
+    #[error("a card can have at most {} {what}: remove some", grouped(*max))]
     TooMany { what: &'static str, max: usize },
+    #[error(
+        "the file can't be read, because {0}: remove what isn't needed, such as lorebook entries after the first 2,000"
+    )]
+    TooComplex(#[from] JsonExcess),
+    #[error(
+        "the card unpacks to more than {}, which is the limit for an upload of its size: export it as JSON or as an ordinary PNG",
+        byte_size(*.0)
+    )]
+    TooCompressed(usize),
     #[error("the PNG picture is damaged: {0}")]
     Png(String),
     #[error("the PNG picture holds no character card: it has no text 'chara' or 'ccv3'")]
@@ -40,12 +52,4 @@ pub enum CardError {
     Yaml(String),
     #[error("the card has no name: it needs a text 'name' that is not empty")]
     NoName,
-}
-
-fn size(bytes: usize) -> String {
-    if bytes >= 1 << 20 {
-        format!("{} MiB", bytes >> 20)
-    } else {
-        format!("{} KiB", bytes >> 10)
-    }
 }

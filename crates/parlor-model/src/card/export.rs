@@ -42,16 +42,42 @@ impl Card {
     /// The card as version 3 JSON. A version 3 card is returned as it was read; an older one gains the fields that
     /// version 3 requires.
     pub fn to_v3_json(&self) -> String {
+        self.v3_with(self.data.clone()).to_json()
+    }
+
+    /// The card as version 3 JSON without its inline picture, for callers that store the picture separately.
+    pub fn into_v3_without_picture(mut self) -> Members {
+        let mut data = std::mem::take(&mut self.data);
+        let icon = std::mem::take(&mut self.fields).icon().cloned();
+
+        if let Some(icon) = icon.filter(|icon| icon.uri.starts_with("data:"))
+            && let Some(assets) = data.list("assets")
+        {
+            let assets: Vec<_> = assets
+                .into_iter()
+                .map(|raw| match Members::of(raw) {
+                    Some(mut asset) if asset.text("uri") == icon.uri => {
+                        asset.put("uri", &"ccdefault:");
+                        asset.to_raw()
+                    }
+                    _ => raw.to_owned(),
+                })
+                .collect();
+            data.put("assets", &assets);
+        }
+        self.v3_with(data)
+    }
+
+    /// The outer object of version 3 around this card's `data`.
+    fn v3_with(&self, mut data: Members) -> Members {
         if self.version == Version::V3 {
             let mut whole = self.outer.clone();
-            whole.put("data", &self.data);
-            return whole.to_json();
+            whole.put("data", &data);
+            return whole;
         }
-
-        let mut data = self.data.clone();
         complete(&mut data);
         edit_book(&mut data, |entry| entry.put_missing("use_regex", &false));
-        self.enveloped("chara_card_v3", "3.0", &data).to_json()
+        self.enveloped("chara_card_v3", "3.0", &data)
     }
 
     /// The card as version 2 JSON, for programs that support nothing newer. It keeps all fields, including those of
@@ -114,12 +140,17 @@ fn edit_book(data: &mut Members, edit: impl Fn(&mut Members)) {
     let Some(mut book) = data.object("character_book") else {
         return;
     };
-    let mut entries = forms::entries(&book, usize::MAX);
-    for entry in &mut entries {
+    // A book may be most of the card, so each copy of it is freed as soon as possible.
+    data.put("character_book", &());
+
+    let mut entries = Vec::new();
+    for mut entry in forms::entries(&book) {
         entry.put_missing("extensions", &json!({}));
-        edit(entry);
+        edit(&mut entry);
+        entries.push(entry.to_raw());
     }
     book.put("entries", &entries);
+    drop(entries);
     book.put_missing("extensions", &json!({}));
     data.put("character_book", &book);
 }

@@ -84,8 +84,8 @@ pub struct Asset {
 impl CardFields {
     pub(super) fn read(data: &Members, warnings: &mut Vec<String>) -> Self {
         let nickname = display_name(&data.text("nickname"));
-        let assets = data.objects("assets", LIST_MAX);
-        let assets: Vec<Asset> = assets.iter().map(Asset::read).collect();
+        let assets = data.objects("assets").take(LIST_MAX);
+        let assets: Vec<Asset> = assets.map(|asset| Asset::read(&asset)).collect();
         warn_of_remote(&assets, warnings);
         Self {
             name: data.text("name").trim().to_owned(),

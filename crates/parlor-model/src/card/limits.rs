@@ -2,12 +2,17 @@
 //! time is used up to that limit, with a note in [`super::Card::warnings`].
 
 use super::CardError;
+use crate::json_extent::JsonExtent;
 
 /// Largest file: JSON, PNG or CHARX.
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 /// Largest JSON of a card, unpacked.
 pub const JSON_BYTES_MAX: usize = 8 << 20;
 pub const JSON_DEPTH_MAX: usize = 64;
+/// Maximum number of items in one list or object of a card's JSON.
+const JSON_ITEMS_MAX: usize = 20_000;
+/// Maximum number of chunks in a PNG picture.
+pub const PNG_CHUNKS_MAX: usize = 50_000;
 pub const ARCHIVE_FILES_MAX: usize = 2_000;
 /// Largest picture that is kept.
 pub const PICTURE_BYTES_MAX: usize = 16 << 20;
@@ -17,6 +22,8 @@ pub const PICTURE_SIDE_MAX: u32 = 8_192;
 pub const LORE_ENTRIES_MAX: usize = 2_000;
 /// Maximum number of keys used from a lorebook, across all entries.
 pub const LORE_KEYS_MAX: usize = 20_000;
+/// Maximum number of keys that a lorebook's file may list, including repeated and unused ones.
+pub const LORE_WRITTEN_KEYS_MAX: usize = 100_000;
 /// Longest key that is used, in bytes.
 pub const LORE_KEY_BYTES_MAX: usize = 1_000;
 /// Maximum total size of a lorebook's keys, in bytes.
@@ -39,6 +46,16 @@ pub const LORE_TOKENS_MAX: usize = 4_000;
 pub const GREETINGS_MAX: usize = 500;
 /// Maximum bytes of a card text that is rendered (a greeting, a description); the rest is cut off.
 pub const TEXT_BYTES_MAX: usize = 256 << 10;
+
+/// How much structure a card's JSON of this length may have. A lorebook with nothing but SillyTavern's settings has a
+/// value in every 15 bytes. Only one of its entries is parsed at a time.
+pub(super) fn json_extent(bytes: usize) -> JsonExtent {
+    JsonExtent {
+        depth_max: JSON_DEPTH_MAX,
+        items_max: JSON_ITEMS_MAX,
+        values_max: 65_000 + bytes / 12,
+    }
+}
 
 /// Fails if `bytes` exceeds `max`.
 pub fn check(what: &'static str, bytes: usize, max: usize) -> Result<(), CardError> {

@@ -2,7 +2,8 @@
 //! order. Reading is lenient, because real cards are sloppy: a field of an unexpected type counts as missing.
 
 use super::CardError;
-use super::limits::JSON_DEPTH_MAX;
+use super::limits::{self, TEXT_BYTES_MAX};
+use crate::json_extent::JsonExtent;
 use indexmap::IndexMap;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -33,24 +34,60 @@ impl Members {
         outer
     }
 
-    /// Reads an object, the objects of a list, or one object per line (JSON Lines).
+    /// Reads an object, the objects of a list, or one object per line (JSON Lines). They are built one at a time.
     ///
     /// # Errors
-    /// [`CardError::Json`] if the text is not JSON, or is nested too deeply.
-    pub fn parse_all(text: &str) -> Result<Vec<Self>, CardError> {
-        check_depth(text)?;
-        let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
-        if text.trim_start().starts_with('[') {
-            let items: Vec<Box<RawValue>> = serde_json::from_str(text).map_err(wrong)?;
-            return Ok(of_type(&items, usize::MAX));
-        }
-        let objects = serde_json::Deserializer::from_str(text).into_iter();
-        objects.collect::<Result<_, _>>().map_err(wrong)
+    /// [`CardError`] if the text is not JSON, or has more structure than a card may have.
+    pub fn parse_all(text: &str) -> Result<impl Iterator<Item = Self>, CardError> {
+        Self::parse_within(text, limits::json_extent(text.len()))
     }
 
-    /// The value under this key, if it is of this type.
+    /// Like [`Self::parse_all`], with other limits than a card's.
+    pub fn parse_within(
+        text: &str,
+        extent: JsonExtent,
+    ) -> Result<impl Iterator<Item = Self>, CardError> {
+        extent.check(text.as_bytes())?;
+        let wrong = |error: serde_json::Error| CardError::Json(error.to_string());
+
+        let mut items: Vec<&RawValue> = Vec::new();
+        if text.trim_start().starts_with('[') {
+            items = serde_json::from_str(text).map_err(wrong)?;
+        } else {
+            for (number, row) in (1..).zip(serde_json::Deserializer::from_str(text).into_iter()) {
+                let row: &RawValue = row.map_err(wrong)?;
+                if !row.get().starts_with('{') {
+                    return Err(CardError::Json(format!("row {number} is not an object")));
+                }
+                items.push(row);
+            }
+        }
+
+        // An object with an unreadable key becomes an empty one, which every caller refuses.
+        let objects = items.into_iter().filter(|raw| raw.get().starts_with('{'));
+        Ok(objects.map(|raw| Self::of(raw).unwrap_or_default()))
+    }
+
+    /// The members of this value, if it is an object.
+    pub fn of(raw: &RawValue) -> Option<Self> {
+        parse_if(raw, '{')
+    }
+
+    /// The value under this key, if it is of this type and short. A longer one could take many times its size once it is
+    /// parsed, so long strings, lists and objects have methods of their own.
     pub fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
-        serde_json::from_str(self.0.get(key)?.get()).ok()
+        let json = self.0.get(key)?.get();
+        (json.len() <= TEXT_BYTES_MAX).then(|| serde_json::from_str(json).ok())?
+    }
+
+    /// The value under this key, if it is a string.
+    pub fn string(&self, key: &str) -> Option<String> {
+        parse_if(self.0.get(key)?, '"')
+    }
+
+    /// The unparsed items under this key, if it is a list.
+    pub fn list(&self, key: &str) -> Option<Vec<&RawValue>> {
+        parse_if(self.0.get(key)?, '[')
     }
 
     /// A string, or a number or boolean as written; otherwise empty.
@@ -64,8 +101,11 @@ impl Members {
 
     /// At most `max` strings of a list.
     pub(super) fn texts(&self, key: &str, max: usize) -> Vec<String> {
-        let items: Vec<Box<RawValue>> = self.get(key).unwrap_or_default();
-        of_type(&items, max)
+        let items = self.list(key).into_iter().flatten();
+        items
+            .filter_map(|raw| parse_if(raw, '"'))
+            .take(max)
+            .collect()
     }
 
     /// The strings of a list, or a single string given instead of the list.
@@ -78,17 +118,13 @@ impl Members {
         }
     }
 
-    /// At most `max` objects from a list, or from an object that holds them by number or name.
-    pub fn objects(&self, key: &str, max: usize) -> Vec<Self> {
-        let items: Vec<Box<RawValue>> = match self.0.get(key).map(|raw| raw.get()) {
-            Some(raw) if raw.starts_with('[') => self.get(key).unwrap_or_default(),
-            Some(raw) if raw.starts_with('{') => {
-                let named = self.object(key).unwrap_or_default();
-                named.0.into_values().collect()
-            }
-            _ => return Vec::new(),
-        };
-        of_type(&items, max)
+    /// The objects of a list, or of an object that holds them by number or name. They are built one at a time.
+    pub fn objects(&self, key: &str) -> impl Iterator<Item = Self> + use<'_> {
+        let items = self.list(key).or_else(|| {
+            let named: IndexMap<String, &RawValue> = parse_if(self.0.get(key)?, '{')?;
+            Some(named.into_values().collect())
+        });
+        items.into_iter().flatten().filter_map(Self::of)
     }
 
     /// A number, which may be written as a string.
@@ -102,7 +138,7 @@ impl Members {
 
     #[must_use]
     pub fn object(&self, key: &str) -> Option<Self> {
-        self.get(key)
+        Self::of(self.0.get(key)?)
     }
 
     /// A boolean, which may be written as a number.
@@ -139,7 +175,21 @@ impl Members {
     }
 
     pub(super) fn to_json(&self) -> String {
-        serde_json::to_string(self).expect("members are JSON")
+        Box::<str>::from(self.to_raw()).into()
+    }
+
+    /// The object as text, which takes far less memory than its members.
+    pub fn to_raw(&self) -> Box<RawValue> {
+        raw_json(self)
+    }
+
+    /// An estimate of the memory that a character takes for these members, in bytes. It keeps their texts as they are
+    /// written, parsed, and in its persona.
+    pub(super) fn memory_bytes(&self) -> usize {
+        const MEMBER_BYTES: usize = 100;
+        self.written()
+            .map(|(key, json)| MEMBER_BYTES + key.len() + 3 * json.len())
+            .sum()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -152,9 +202,7 @@ impl Members {
 
     /// Replaces the value under `key`, or appends it.
     pub fn put(&mut self, key: &str, value: &impl Serialize) {
-        let raw =
-            serde_json::value::to_raw_value(value).expect("texts, lists and members are JSON");
-        self.0.insert(key.to_owned(), raw);
+        self.0.insert(key.to_owned(), raw_json(value));
     }
 
     pub fn remove(&mut self, key: &str) {
@@ -182,10 +230,15 @@ impl Members {
     }
 }
 
-/// The first `max` items that are of type `T`.
-fn of_type<T: DeserializeOwned>(items: &[Box<RawValue>], max: usize) -> Vec<T> {
-    let parsed = items.iter().map(|raw| serde_json::from_str(raw.get()));
-    parsed.filter_map(Result::ok).take(max).collect()
+fn raw_json(value: &impl Serialize) -> Box<RawValue> {
+    serde_json::value::to_raw_value(value).expect("texts, lists and members are JSON")
+}
+
+/// Parses a value if it begins with `first`. The parser's error about a string of the wrong type would quote all of it.
+fn parse_if<'a, T: serde::Deserialize<'a>>(raw: &'a RawValue, first: char) -> Option<T> {
+    let json = raw.get();
+    json.starts_with(first)
+        .then(|| serde_json::from_str(json).ok())?
 }
 
 /// A boolean, which may be written as a number.
@@ -207,28 +260,4 @@ pub(super) fn number(text: &str) -> Option<f64> {
 pub(super) fn count(text: &str) -> Option<u32> {
     let fits = |number: &f64| (0.0..=f64::from(u32::MAX)).contains(number);
     number(text).filter(fits).map(|number| number as u32)
-}
-
-/// Rejects JSON that is nested too deeply, before anything recurses into it.
-fn check_depth(text: &str) -> Result<(), CardError> {
-    let mut depth = 0_usize;
-    let mut in_text = false;
-    let mut escaped = false;
-    for byte in text.bytes() {
-        match byte {
-            _ if escaped => escaped = false,
-            b'\\' if in_text => escaped = true,
-            b'"' => in_text = !in_text,
-            _ if in_text => {}
-            b'{' | b'[' => depth += 1,
-            b'}' | b']' => depth = depth.saturating_sub(1),
-            _ => {}
-        }
-        if depth > JSON_DEPTH_MAX {
-            return Err(CardError::Json(format!(
-                "it is nested more than {JSON_DEPTH_MAX} deep"
-            )));
-        }
-    }
-    Ok(())
 }

@@ -35,6 +35,7 @@ pub use text::CardText;
 pub use words::ExampleLine;
 
 use crate::dice::Dice;
+use crate::json_extent::JsonExtent;
 use crate::name::{NAME_CHARS_MAX, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -91,16 +92,27 @@ impl Card {
     pub fn from_json(json: &[u8]) -> Result<Self, CardError> {
         limits::check("the card's JSON", json.len(), limits::JSON_BYTES_MAX)?;
         let text = str::from_utf8(json).map_err(|error| CardError::Json(error.to_string()))?;
-        let mut objects = Members::parse_all(text)?;
+        // A card that is in a store must stay readable, however many entries it has.
+        let extent = JsonExtent {
+            depth_max: limits::JSON_DEPTH_MAX,
+            items_max: usize::MAX,
+            values_max: usize::MAX,
+        };
+        let mut objects: Vec<_> = Members::parse_within(text, extent)?.collect();
         match objects.len() {
             0 => Err(CardError::Unknown),
-            1 => Self::from_members(objects.remove(0)),
+            1 => Self::from_trusted(objects.remove(0)),
             several => Err(CardError::Several(several)),
         }
     }
 
     /// The card that an object of version 1, 2 or 3 describes. It must have a name.
-    pub fn from_members(mut outer: Members) -> Result<Self, CardError> {
+    pub fn from_members(outer: Members) -> Result<Self, CardError> {
+        check_book_of(outer.object("data").as_ref().unwrap_or(&outer))?;
+        Self::from_trusted(outer)
+    }
+
+    fn from_trusted(mut outer: Members) -> Result<Self, CardError> {
         let Some(mut data) = outer.take_object("data") else {
             return Self::new(Version::V1, Members::default(), outer, Vec::new());
         };
@@ -129,6 +141,7 @@ impl Card {
         data: Members,
         warnings: Vec<String>,
     ) -> Result<Self, CardError> {
+        check_book_of(&data)?;
         let mut card = Self::new(Version::V1, Members::default(), data, warnings)?;
         card.foreign = Some(what);
         Ok(card)
@@ -162,6 +175,20 @@ impl Card {
     /// What the file was, if it was not a card: "a character of Agnai".
     pub fn foreign(&self) -> Option<&'static str> {
         self.foreign
+    }
+
+    /// An estimate of the memory that a character with this card takes, in bytes.
+    pub fn memory_bytes(&self) -> usize {
+        let book = self
+            .fields
+            .book
+            .as_ref()
+            .map_or(0, |book| book.overhead_bytes());
+        let picture = self
+            .picture
+            .as_ref()
+            .map_or(0, |picture| picture.bytes().len());
+        self.outer.memory_bytes() + self.data.memory_bytes() + book + picture
     }
 
     pub fn version(&self) -> Version {
@@ -243,6 +270,10 @@ impl Card {
         let parts = [self.description(&nobody_yet), self.personality(&nobody_yet)];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
     }
+}
+
+fn check_book_of(data: &Members) -> Result<(), CardError> {
+    lore::check_keys(&data.object("character_book").unwrap_or_default())
 }
 
 /// Fills fields missing from `data` from the top level: some programs write only one or the other.

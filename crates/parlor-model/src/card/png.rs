@@ -1,7 +1,8 @@
 //! The chunks of a PNG picture (PNG, third edition, section 5), some of which may hold a card. No pixel is decoded.
 
-use super::limits::PICTURE_BYTES_MAX;
+use super::limits::{PICTURE_BYTES_MAX, PNG_CHUNKS_MAX};
 use super::{Card, CardError};
+use crate::text::grouped;
 use base64::Engine as _;
 use base64::engine::DecodePaddingMode;
 use base64::engine::general_purpose::{GeneralPurpose, GeneralPurposeConfig};
@@ -128,6 +129,12 @@ pub fn chunks(bytes: &[u8]) -> Result<Vec<Chunk<'_>>, String> {
         let (chunk, after) = chunk(rest, bytes.len() - rest.len())?;
         if chunks.is_empty() && (&chunk.kind != b"IHDR" || chunk.data.len() != 13) {
             return Err("it does not begin with its size (IHDR)".to_owned());
+        }
+        if chunks.len() == PNG_CHUNKS_MAX {
+            let max = grouped(PNG_CHUNKS_MAX);
+            return Err(format!(
+                "it has more than {max} chunks: save it again with another program"
+            ));
         }
         let is_last = &chunk.kind == b"IEND";
         chunks.push(chunk);

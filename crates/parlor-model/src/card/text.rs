@@ -3,7 +3,7 @@
 use super::limits::{self, GREETINGS_MAX, LORE_ENTRIES_MAX, TEXT_BYTES_MAX};
 use super::lore::entry_text::LoreEntryText;
 use super::lore::forms;
-use super::{Card, CardError, Members};
+use super::{Card, CardError};
 use serde_json::json;
 
 /// The parts of a card that an editor shows, except for the name.
@@ -20,6 +20,7 @@ pub struct CardText {
     pub greeting: String,
     pub alternate_greetings: Vec<String>,
     pub group_greetings: Vec<String>,
+    /// The entries that are used. Those beyond the limit stay in the card.
     pub lore: Vec<LoreEntryText>,
 }
 
@@ -51,7 +52,7 @@ impl Card {
     pub fn text(&self) -> CardText {
         let data = &self.data;
         let book = data.object("character_book").unwrap_or_default();
-        let entries = forms::entries(&book, usize::MAX);
+        let entries = forms::entries(&book).take(LORE_ENTRIES_MAX);
         CardText {
             nickname: data.text("nickname"),
             description: data.text("description"),
@@ -64,7 +65,7 @@ impl Card {
             greeting: data.text("first_mes"),
             alternate_greetings: data.texts("alternate_greetings", usize::MAX),
             group_greetings: data.texts("group_only_greetings", usize::MAX),
-            lore: entries.into_iter().map(LoreEntryText::of).collect(),
+            lore: entries.map(LoreEntryText::of).collect(),
         }
     }
 
@@ -94,10 +95,16 @@ impl Card {
 
         if text.lore != before.lore {
             check_count("lorebook entries", text.lore.len(), LORE_ENTRIES_MAX)?;
-            let entries = text.lore.iter().map(LoreEntryText::written);
-            let entries: Vec<Members> = entries.collect::<Result<_, _>>()?;
+            let entries = text.lore.iter().map(|entry| Ok(entry.written()?.to_raw()));
+            let mut entries: Vec<_> = entries.collect::<Result<_, CardError>>()?;
             let mut book = card.data.object("character_book").unwrap_or_default();
+            entries.extend(
+                forms::entries(&book)
+                    .skip(LORE_ENTRIES_MAX)
+                    .map(|unused| unused.to_raw()),
+            );
             book.put("entries", &entries);
+            super::lore::check_keys(&book)?;
             book.put_missing("extensions", &json!({}));
             card.data.put("character_book", &book);
         }
@@ -156,6 +163,22 @@ mod tests {
         assert_eq!(
             refusal,
             "a card can have at most 500 greetings: remove some"
+        );
+    }
+
+    #[test]
+    fn entries_beyond_the_limit_are_not_shown_and_survive_an_edit() {
+        let mut entries = vec![json!({}); LORE_ENTRIES_MAX];
+        entries.push(json!({ "content": "The last one." }));
+        let card = json!({ "name": "Bo", "character_book": { "entries": entries } });
+        let card = Card::from_json(card.to_string().as_bytes()).unwrap();
+
+        let mut text = card.text();
+        assert_eq!(text.lore.len(), LORE_ENTRIES_MAX);
+        text.lore.clear();
+        assert_eq!(
+            card.with_text(&text).unwrap().text().lore[0].content,
+            "The last one."
         );
     }
 }

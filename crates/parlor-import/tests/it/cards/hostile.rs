@@ -209,14 +209,14 @@ fn the_error_for_an_oversized_file_states_the_limit() {
     let large = vec![b' '; limits::FILE_BYTES_MAX + 1];
     assert_eq!(
         error(&large),
-        "the file is too large: at most 32 MiB are read"
+        "the file is too large: at most 32 MiB are read; remove pictures or lorebook entries from the card"
     );
     let mut text = br#"{"name":"Bo","x":""#.to_vec();
     text.extend(vec![b'x'; limits::JSON_BYTES_MAX]);
     text.extend(b"\"}");
     assert_eq!(
         error(&text),
-        "the card's JSON is too large: at most 8 MiB are read"
+        "the card's JSON is too large: at most 8 MiB are read; remove pictures or lorebook entries from the card"
     );
 }
 

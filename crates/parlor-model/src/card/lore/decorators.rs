@@ -3,6 +3,7 @@
 //! (`@@@` on the next line), or ignored.
 
 use super::{LorePlace, LoreRole};
+use crate::card::limits::LORE_WRITTEN_KEYS_MAX;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Decorators {
@@ -41,17 +42,17 @@ pub fn without_decorators(content: &str) -> String {
 impl Decorators {
     pub fn split(content: &str) -> (Self, String) {
         let mut parser = DecoratorParser::default();
-        let mut rest = Vec::new();
+        let mut rest = String::new();
         // Whether the last decorator was understood; if so, its fallbacks are skipped.
         let mut understood = true;
-        for line in content.split('\n') {
+        for line in content.split_inclusive('\n') {
             let trimmed = line.trim();
             if let Some(fallback) = trimmed.strip_prefix("@@@") {
                 understood = understood || parser.take(fallback);
             } else if let Some(decorator) = trimmed.strip_prefix("@@") {
                 understood = parser.take(decorator);
             } else {
-                rest.push(line);
+                rest.push_str(line);
                 continue;
             }
             parser.decorators.any = true;
@@ -61,7 +62,7 @@ impl Decorators {
             return (Self::default(), content.to_owned());
         }
         parser.decorators.place = parser.position.or(parser.depth.map(LorePlace::Depth));
-        (parser.decorators, rest.join("\n").trim().to_owned())
+        (parser.decorators, rest.trim().to_owned())
     }
 }
 
@@ -115,7 +116,7 @@ fn first<T>(kept: &mut Option<T>, value: Option<T>) -> bool {
 }
 
 fn first_keys(kept: &mut Vec<String>, value: &str) -> bool {
-    let keys = comma_separated(value, usize::MAX);
+    let keys = comma_separated(value, LORE_WRITTEN_KEYS_MAX + 1);
     let is_good = !keys.is_empty();
     if kept.is_empty() {
         *kept = keys;

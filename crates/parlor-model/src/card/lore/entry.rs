@@ -4,7 +4,7 @@ use super::decorators::{Decorators, comma_separated};
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns};
 use super::{Book, LorePlace, LoreRole, named_entries};
-use crate::card::limits::LORE_ENTRIES_MAX;
+use crate::card::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use crate::card::members::{Members, count, number, truth};
 use std::collections::BTreeMap;
 
@@ -346,6 +346,9 @@ pub(super) fn texts(object: &Members, key: &str) -> Vec<String> {
     if one.is_empty() {
         object.texts(key, LORE_ENTRIES_MAX)
     } else {
-        one.split(',').map(str::to_owned).collect()
+        one.split(',')
+            .take(LORE_WRITTEN_KEYS_MAX + 1)
+            .map(str::to_owned)
+            .collect()
     }
 }

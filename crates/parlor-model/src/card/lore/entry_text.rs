@@ -37,7 +37,7 @@ impl LoreEntryText {
 
     /// The entry in the card format.
     pub(in crate::card) fn written(&self) -> Result<Members, CardError> {
-        let stored = Members::parse_all(&self.settings)?.pop();
+        let stored = Members::parse_all(&self.settings)?.last();
         let mut entry = stored.unwrap_or_else(new_entry);
         let before = Self::of(entry.clone());
 

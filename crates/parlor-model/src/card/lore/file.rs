@@ -2,6 +2,7 @@
 
 use super::entry_text::LoreEntryText;
 use super::forms;
+use crate::card::limits::LORE_ENTRIES_MAX;
 use crate::card::members::Members;
 use crate::card::{Card, CardError};
 use serde_json::json;
@@ -9,17 +10,20 @@ use serde_json::json;
 /// A lorebook that is not yet part of a card.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Lorebook {
-    /// The book's fields; its entries are in the card format.
+    /// The book's fields, with its entries in any supported program's format.
     book: Members,
-    entries: Vec<Members>,
 }
 
 impl Lorebook {
-    /// Builds a lorebook from an object that has `entries`, in any supported program's format.
-    pub fn new(mut book: Members) -> Self {
-        let entries = forms::entries(&book, usize::MAX);
-        book.remove("entries");
-        Self { book, entries }
+    /// Builds a lorebook from an object that has `entries`, unless they list too many keys.
+    pub fn new(book: Members) -> Result<Self, CardError> {
+        super::check_keys(&book)?;
+        Ok(Self { book })
+    }
+
+    /// An estimate of the memory that the book adds to a card, in bytes.
+    pub fn memory_bytes(&self) -> usize {
+        self.book.memory_bytes() + super::Book::read(&self.book, &mut Vec::new()).overhead_bytes()
     }
 
     /// The display name; may be empty.
@@ -28,21 +32,21 @@ impl Lorebook {
     }
 
     pub fn entries(&self) -> usize {
-        self.entries.len()
+        self.book.objects("entries").count()
     }
 
-    /// Its entries as they are added to another book.
+    /// The entries that can be used, as they are added to another book.
     pub fn entry_texts(&self) -> Vec<LoreEntryText> {
-        let entries = self.entries.iter().map(|entry| self.on_its_own(entry));
+        let entries = forms::entries(&self.book)
+            .take(LORE_ENTRIES_MAX)
+            .map(|entry| self.on_its_own(entry));
         entries.map(LoreEntryText::of).collect()
     }
 
     /// What Parlor doesn't use of its entries, in the words that a card with them would get.
     pub fn warnings(&self) -> Vec<String> {
-        let mut book = self.book.clone();
-        book.put("entries", &self.entries);
         let mut warnings = Vec::new();
-        super::Book::read(&book, &mut warnings);
+        super::Book::read(&self.book, &mut warnings);
         warnings
     }
 
@@ -58,8 +62,7 @@ impl Lorebook {
     }
 
     /// An entry with the book's scan depth, unless it has its own.
-    fn on_its_own(&self, entry: &Members) -> Members {
-        let mut entry = entry.clone();
+    fn on_its_own(&self, mut entry: Members) -> Members {
         if let Some(depth) = self.book.number("scan_depth") {
             let mut extensions = entry.object("extensions").unwrap_or_default();
             extensions.put_missing("scan_depth", &depth);
@@ -72,13 +75,20 @@ impl Lorebook {
     fn joined(&self, old: Option<Members>) -> Members {
         let Some(mut book) = old else {
             let mut book = self.book.clone();
+            book.remove("entries");
             book.put_missing("extensions", &json!({}));
-            book.put("entries", &self.entries);
+            let entries: Vec<_> = forms::entries(&self.book)
+                .map(|entry| entry.to_raw())
+                .collect();
+            book.put("entries", &entries);
             return book;
         };
 
-        let mut entries = forms::entries(&book, usize::MAX);
-        entries.extend(self.entries.iter().map(|entry| self.on_its_own(entry)));
+        let added = forms::entries(&self.book).map(|entry| self.on_its_own(entry));
+        let entries: Vec<_> = forms::entries(&book)
+            .chain(added)
+            .map(|entry| entry.to_raw())
+            .collect();
 
         let budget = |book: &Members| book.number("token_budget").filter(|n| *n > 0.0);
         match (budget(&book), budget(&self.book)) {
@@ -93,7 +103,9 @@ impl Lorebook {
 impl Card {
     /// The lorebook in this card, for another character.
     pub fn lorebook(&self) -> Option<Lorebook> {
-        self.data.object("character_book").map(Lorebook::new)
+        self.data
+            .object("character_book")
+            .map(|book| Lorebook { book })
     }
 
     /// Returns a copy of the card with this lorebook added, unless that makes it too large.

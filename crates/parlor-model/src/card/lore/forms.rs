@@ -37,10 +37,9 @@ pub(super) const SILLYTAVERN: [(&str, &str); 29] = [
     ("matchCreatorNotes", "match_creator_notes"),
 ];
 
-/// Returns at most `max` entries of a book, in the card format.
-pub(in crate::card) fn entries(book: &Members, max: usize) -> Vec<Members> {
-    let entries = book.objects("entries", max);
-    entries.into_iter().map(in_card_form).collect()
+/// The entries of a book in the card format, built one at a time.
+pub(in crate::card) fn entries(book: &Members) -> impl Iterator<Item = Members> {
+    book.objects("entries").map(in_card_form)
 }
 
 /// Settings that identify an entry written by SillyTavern or a compatible program.

@@ -69,6 +69,16 @@ impl NamedKey {
 }
 
 impl LoreKeys {
+    /// An upper estimate of the memory that the compiled keys take, in bytes. A pattern is compiled in both directions.
+    pub(super) fn memory_bytes(&self) -> usize {
+        let plain: usize = self
+            .plain
+            .iter()
+            .map(|keys| keys.automaton.memory_usage())
+            .sum();
+        plain + self.patterns.len() * 2 * LORE_PATTERN_BYTES_MAX
+    }
+
     /// The keys that contain name macros, with the names filled in.
     pub(super) fn named(&self, filling: &MacroValues) -> Vec<NamedKey> {
         let keys = self.named.iter().map(|key| {
@@ -180,7 +190,8 @@ pub(super) struct KeysBuilder {
     bytes: usize,
     patterns: usize,
     named: usize,
-    /// The entry's name for each key that was dropped.
+    dropped_keys: usize,
+    /// The names of the entries whose keys were dropped.
     dropped: Vec<String>,
     unusable: Vec<String>,
 }
@@ -188,10 +199,16 @@ pub(super) struct KeysBuilder {
 impl KeysBuilder {
     /// Adds the keys of the entry called `name` and returns the ids of the usable ones.
     pub(super) fn add(&mut self, name: &str, texts: &[String], style: KeyStyle) -> Vec<KeyId> {
-        texts
+        let dropped_before = self.dropped_keys;
+        let ids = texts
             .iter()
             .filter_map(|text| self.add_one(name, text, style.form(text)))
-            .collect()
+            .collect();
+        if self.dropped_keys > dropped_before && self.dropped.last().is_none_or(|last| last != name)
+        {
+            self.dropped.push(name.to_owned());
+        }
+        ids
     }
 
     fn add_one(&mut self, name: &str, text: &str, form: KeyForm) -> Option<KeyId> {
@@ -218,7 +235,7 @@ impl KeysBuilder {
             || (is_pattern && self.patterns == LORE_PATTERNS_MAX)
             || (is_named && self.named == LORE_NAMED_KEYS_MAX)
         {
-            self.dropped.push(name.to_owned());
+            self.dropped_keys += 1;
             return None;
         }
 
@@ -253,8 +270,7 @@ impl KeysBuilder {
         warnings.append(&mut self.unusable);
 
         if !self.dropped.is_empty() {
-            let count = self.dropped.len();
-            self.dropped.dedup();
+            let count = self.dropped_keys;
             warnings.push(format!(
                 "{count} keys of the lorebook are not used: it has too many, or they are too long; {} without them",
                 named_entries(&self.dropped)

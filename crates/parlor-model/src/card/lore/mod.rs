@@ -20,8 +20,9 @@ pub use budget::{LoreBudget, TokenRequest, head, share, tokens};
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry};
 
+use super::CardError;
 use super::MacroValues;
-use super::limits::LORE_ENTRIES_MAX;
+use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use super::members::Members;
 use entry::UnusedSettings;
 use keys::{KeysBuilder, LoreKeys};
@@ -92,22 +93,21 @@ pub struct Book {
 impl Book {
     /// Reads a book up to the limits, and warns about anything that is not used.
     pub(super) fn read(book: &Members, warnings: &mut Vec<String>) -> Self {
-        let objects = forms::entries(book, LORE_ENTRIES_MAX + 1);
-        if objects.len() > LORE_ENTRIES_MAX {
-            warnings.push(format!(
-                "the lorebook has more than {LORE_ENTRIES_MAX} entries; the rest are not used"
-            ));
-        }
-
+        let mut objects = forms::entries(book);
         let extensions = book.object("extensions").unwrap_or_default();
         let whole_words = extensions.flag("risu_fullWordMatching").unwrap_or(false);
         let mut keys = KeysBuilder::default();
         let mut unused = UnusedSettings::default();
         let entries: Vec<LoreEntry> = objects
-            .iter()
+            .by_ref()
             .take(LORE_ENTRIES_MAX)
-            .map(|object| LoreEntry::read(object, whole_words, &mut keys, &mut unused))
+            .map(|object| LoreEntry::read(&object, whole_words, &mut keys, &mut unused))
             .collect();
+        if objects.next().is_some() {
+            warnings.push(format!(
+                "the lorebook has more than {LORE_ENTRIES_MAX} entries; the rest are not used"
+            ));
+        }
         let keys = keys.build(warnings);
 
         // Programs write 0 for "no limit".
@@ -124,9 +124,32 @@ impl Book {
         book
     }
 
+    /// An estimate of the memory that the book takes besides its texts, in bytes.
+    pub(super) fn overhead_bytes(&self) -> usize {
+        self.entries.len() * size_of::<LoreEntry>() + self.keys.memory_bytes()
+    }
+
     pub fn has_decorators(&self) -> bool {
         self.entries.iter().any(|entry| entry.decorators.any)
     }
+}
+
+/// Refuses a book that lists too many keys. Keys can also be written as one string, where the limits on JSON don't count
+/// them.
+pub(super) fn check_keys(book: &Members) -> Result<(), CardError> {
+    let mut count = 0;
+    for entry in forms::entries(book) {
+        let (decorators, _) = Decorators::split(&entry.text("content"));
+        count += decorators.additional_keys.len() + decorators.exclude_keys.len();
+        count += entry::texts(&entry, "keys").len() + entry::texts(&entry, "secondary_keys").len();
+        if count > LORE_WRITTEN_KEYS_MAX {
+            return Err(CardError::TooMany {
+                what: "lorebook keys",
+                max: LORE_WRITTEN_KEYS_MAX,
+            });
+        }
+    }
+    Ok(())
 }
 
 impl ActiveEntry<'_> {

@@ -13,12 +13,11 @@ use axum::http::header;
 use axum::response::{IntoResponse, Response};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use parlor_import::card::{self, CardFile, without_inline_picture};
-use parlor_model::card::{Card, CardError, Picture};
+use parlor_import::card::{self, CardFile};
+use parlor_model::card::{Card, CardError, Members, Picture};
 use parlor_model::world::Llm;
 use parlor_model::{Slug, World};
 use serde::Serialize;
-use serde_json::Value;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 use utoipa::ToSchema;
@@ -40,7 +39,7 @@ pub(crate) struct CardContents {
     likes: Vec<String>,
     /// The card as JSON of version 3. Send it along when you make the character.
     #[schema(value_type = HashMap<String, Value>)]
-    whole_card: Value,
+    whole_card: Members,
     /// The card's texts, for an editor.
     text: CardTextShape,
     /// Their picture in base64; null if there is none.
@@ -83,12 +82,11 @@ pub(crate) async fn read_card(
         system_prompt: card.fields().description.clone(),
         greeting: card.fields().first_mes.clone(),
         likes: own.likes,
-        whole_card: without_inline_picture(&card)
-            .map_err(|error| Problem::malformed("invalid_card", error.to_string()))?,
         text: card.text().into(),
         picture: card.picture().map(|it| STANDARD.encode(it.bytes())),
         taken: parts_of(&card),
         warnings,
+        whole_card: card.into_v3_without_picture(),
     }))
 }
 
