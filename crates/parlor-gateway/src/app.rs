@@ -10,6 +10,7 @@ use crate::auth::{AuthService, forget_silent_guests, last_use, no_guests};
 use crate::docs;
 use crate::limits::RequestLimits;
 use crate::middleware::cors::Origins;
+use crate::middleware::deadline::deadline;
 use crate::middleware::drain_body::drain_body;
 use crate::middleware::guard::{HostGuard, guard};
 use crate::middleware::observe::{measure, panicked};
@@ -20,7 +21,6 @@ use crate::state::AppState;
 use crate::web::page_beneath;
 use axum::Router;
 use axum::extract::Request;
-use axum::http::StatusCode;
 use axum::middleware::{from_fn, from_fn_with_state};
 use axum::routing::post;
 use parking_lot::Mutex;
@@ -30,7 +30,6 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use tower::{ServiceExt, service_fn};
 use tower_http::catch_panic::CatchPanicLayer;
-use tower_http::timeout::TimeoutLayer;
 use utoipa::openapi::OpenApi;
 use utoipa_axum::router::OpenApiRouter;
 
@@ -248,10 +247,7 @@ pub(crate) fn layered(router: Router, guarded: HostGuard, limits: RequestLimits)
     router
         .layer(CatchPanicLayer::custom(panicked))
         .layer(from_fn(drain_body))
-        .layer(TimeoutLayer::with_status_code(
-            StatusCode::SERVICE_UNAVAILABLE,
-            limits.request_time_max,
-        ))
+        .layer(from_fn_with_state(limits.request_time_max, deadline))
         .layer(from_fn_with_state(guarded, guard))
         .layer(from_fn(measure))
 }

@@ -15,7 +15,7 @@ pub struct RequestLimits {
     pub live_readers_max: usize,
     /// How long a live-event stream may be silent before it sends a keep-alive.
     pub live_keep_alive: Duration,
-    /// The deadline for a response (for a live-event stream, for its start).
+    /// The time for a response (for a live-event stream, for its start), counted from the end of the request's body.
     pub request_time_max: Duration,
     pub chat: ChatLimits,
     /// One person's daily budget for language models. The gateway only displays it.

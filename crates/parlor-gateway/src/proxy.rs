@@ -15,9 +15,10 @@ use axum::routing::any;
 use parlor_ports::trace::ActiveSpan;
 use std::sync::Arc;
 use std::time::Duration;
+use tower_http::timeout::TimeoutBody;
 use utoipa_axum::router::OpenApiRouter;
 
-/// The read timeout for the other role: from the start of a request to its response, and within a response.
+/// How long the other role may be silent within a response. Until that begins, the request's own deadline applies.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
 /// The request headers that are forwarded.
 const REQUEST_HEADERS: [HeaderName; 11] = [
@@ -69,7 +70,6 @@ impl HttpProxy {
     pub fn new(role: &'static str, address: &str, proxies: Proxies) -> Result<Self, String> {
         let base = base_of(role, address)?;
         let client = reqwest::Client::builder()
-            .read_timeout(SILENCE_MAX)
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy()
             .build()
@@ -133,6 +133,9 @@ impl HttpProxy {
         }
         let mut upstream = self.client.request(parts.method, url).headers(headers);
         if !body.is_end_stream() {
+            if let Some(bytes) = body.size_hint().exact() {
+                upstream = upstream.header(header::CONTENT_LENGTH, bytes);
+            }
             upstream = upstream.body(reqwest::Body::wrap_stream(body.into_data_stream()));
         }
         upstream.send().await.map_err(|error| {
@@ -147,7 +150,10 @@ impl HttpProxy {
 pub(crate) fn hand_back(answer: reqwest::Response) -> Response {
     let status = answer.status();
     let headers = copied(answer.headers(), &RESPONSE_HEADERS);
-    let mut response = Response::new(Body::new(reqwest::Body::from(answer)));
+    let mut response = Response::new(Body::new(TimeoutBody::new(
+        SILENCE_MAX,
+        reqwest::Body::from(answer),
+    )));
     *response.status_mut() = status;
     *response.headers_mut() = headers;
     response

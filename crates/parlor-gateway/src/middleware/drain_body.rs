@@ -12,10 +12,14 @@ use hyper::body::{Frame, SizeHint};
 use std::mem;
 use std::pin::Pin;
 use std::task::{Context, Poll};
+use std::time::Duration;
 use tokio::sync::oneshot;
+use tokio::time::timeout;
 
 /// Maximum number of bytes to discard.
-const BYTES_MAX: usize = 64 << 20;
+const BYTES_MAX: usize = 128 << 20;
+/// A client that pauses for this long may be waiting for the response.
+const PAUSE_MAX: Duration = Duration::from_secs(5);
 
 pub(crate) async fn drain_body(request: Request, next: Next) -> Response {
     if request.body().is_end_stream() {
@@ -40,7 +44,7 @@ pub(crate) async fn drain_body(request: Request, next: Next) -> Response {
 async fn discard(body: Body) {
     let mut stream = body.into_data_stream();
     let mut read = 0;
-    while let Some(Ok(chunk)) = stream.next().await {
+    while let Ok(Some(Ok(chunk))) = timeout(PAUSE_MAX, stream.next()).await {
         read += chunk.len();
         if read > BYTES_MAX {
             return;

@@ -56,7 +56,7 @@ pub(crate) async fn measure(request: Request, next: Next) -> Response {
     response
 }
 
-/// Converts errors from the framework (a wrong method, a timeout) to problems. The web page shows its own not-found
+/// Converts errors from the framework (a wrong path or method) to problems. The web page shows its own not-found
 /// message.
 fn as_problem(response: Response) -> Response {
     let status = response.status();
@@ -80,9 +80,6 @@ fn as_problem(response: Response) -> Response {
             "wrong_method",
             "this path does not support that method: the 'allow' header lists those that it does",
         ),
-        StatusCode::SERVICE_UNAVAILABLE => {
-            Problem::unavailable("the answer took too long: try again in a moment")
-        }
         status if status.is_client_error() => {
             Problem::new(status, "refused", "the request can't be answered as it is")
         }

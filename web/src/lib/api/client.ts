@@ -33,7 +33,9 @@ const ANSWER_MS_MAX = 20_000;
 /** A local model may take minutes to begin; the server gives up sooner than this. */
 const SLOW_ANSWER_MS_MAX = 3_600_000;
 /** The routes that wait for a model, or that carry a world's files. */
-const SLOW = /^\/api\/(model|world-(uploads|files(\/.+\/(try|files|archive))?)$)/;
+const SLOW = /^\/api\/(model|world-files\/.+\/archive$)/;
+/** The routes whose JSON may hold a whole card or world. */
+const FILE_IN_JSON = /^\/api\/(characters|world-files)(\/|$)/;
 
 /** The token sent with the cookie on every request that changes something; null while nobody is signed in. */
 export const csrf: {
@@ -56,8 +58,15 @@ export const client = createClient<paths>({
 
 function send(request: Request): Promise<Response> {
   if (csrf.token !== null && request.method !== 'GET') request.headers.set(CSRF, csrf.token);
+  // An upload may take as long as it needs, because the server ends one that stalls.
+  if (isUpload(request)) return fetch(request);
   const isSlow = SLOW.test(new URL(request.url).pathname);
   return fetch(request, { signal: AbortSignal.timeout(isSlow ? SLOW_ANSWER_MS_MAX : ANSWER_MS_MAX) });
+}
+
+function isUpload({ method, headers, url }: Request): boolean {
+  if (method === 'GET' || method === 'DELETE') return false;
+  return headers.get('content-type') === 'application/octet-stream' || FILE_IN_JSON.test(new URL(url).pathname);
 }
 
 async function isStale(answer: Response): Promise<boolean> {
