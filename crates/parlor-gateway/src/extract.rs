@@ -1,5 +1,6 @@
 //! Extractors that reject with a [`Problem`], and that refuse unknown fields.
 
+use crate::bodies::read_body;
 use crate::limits::RequestLimits;
 use crate::problem::{Problem, excerpt};
 use axum::extract::rejection::{PathRejection, QueryRejection};
@@ -7,7 +8,8 @@ use axum::extract::{FromRef, FromRequest, FromRequestParts, Request};
 use axum::http::header::AsHeaderName;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
-use futures::StreamExt;
+use parlor_model::json_extent::JsonExtent;
+use parlor_model::text::shorten;
 use serde::de::{self, DeserializeOwned, Deserializer, Visitor};
 use serde_json::Value;
 use std::str::FromStr;
@@ -34,8 +36,13 @@ pub(crate) async fn read_json<T: DeserializeOwned>(
 ) -> Result<T, Problem> {
     let is_json = is_json(&media_type(request.headers()));
     let bytes = read_body(request, bytes_max).await?;
+    parse_object(json_of_body(&bytes, is_json)?)
+}
+
+/// Parses a body whose content type `is_json`. An empty one of any type reads as `{}`.
+pub(crate) fn json_of_body(bytes: &[u8], is_json: bool) -> Result<Value, Problem> {
     if bytes.iter().all(u8::is_ascii_whitespace) {
-        return parse_object(Value::Object(serde_json::Map::new()));
+        return Ok(Value::Object(serde_json::Map::new()));
     }
     if !is_json {
         return Err(Problem::new(
@@ -44,7 +51,7 @@ pub(crate) async fn read_json<T: DeserializeOwned>(
             "the body must be JSON: send it with 'content-type: application/json'",
         ));
     }
-    parse_object(parse_json(&bytes)?)
+    parse_json(bytes)
 }
 
 /// The media type of a request's body, in lower case and without parameters; empty if there is none.
@@ -65,26 +72,15 @@ pub(crate) fn header_text(headers: &HeaderMap, name: impl AsHeaderName) -> Optio
 }
 
 pub(crate) fn parse_json(bytes: &[u8]) -> Result<Value, Problem> {
+    JsonExtent::of_tree(bytes.len())
+        .check(bytes)
+        .map_err(|excess| {
+            let detail =
+                format!("the body can't be read, because {excess}: send less in one request");
+            Problem::malformed("invalid_json", detail)
+        })?;
     serde_json::from_slice(bytes)
         .map_err(|e| Problem::malformed("invalid_json", format!("the body is not JSON: {e}")))
-}
-
-/// Reads the body, failing if it is too large.
-pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<u8>, Problem> {
-    let mut stream = request.into_body().into_data_stream();
-    let mut bytes = Vec::new();
-    while let Some(chunk) = stream.next().await {
-        let chunk = chunk.map_err(|_| {
-            Problem::malformed("broken_body", "the body ended before it was complete")
-        })?;
-        if bytes.len() + chunk.len() > bytes_max {
-            let detail = format!("the body is larger than {bytes_max} bytes");
-            let problem = Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", detail);
-            return Err(problem.with("limit", bytes_max));
-        }
-        bytes.extend_from_slice(&chunk);
-    }
-    Ok(bytes)
 }
 
 pub(crate) fn parse_object<T: DeserializeOwned>(value: Value) -> Result<T, Problem> {
@@ -98,9 +94,18 @@ pub(crate) fn parse_object<T: DeserializeOwned>(value: Value) -> Result<T, Probl
         check_name(name, known)?;
     }
     serde_path_to_error::deserialize(value).map_err(|e| {
-        Problem::malformed("wrong_type", format!("field '{}': {}", e.path(), e.inner()))
-            .with("field", e.path().to_string())
+        Problem::malformed("wrong_type", describe_mismatch(&e)).with("field", e.path().to_string())
     })
+}
+
+/// Says which field has the wrong type. The parser's message quotes the whole value, so it is shortened.
+pub(crate) fn describe_mismatch(error: &serde_path_to_error::Error<serde_json::Error>) -> String {
+    const CHARS_MAX: usize = 1_000;
+    format!(
+        "field '{}': {}",
+        error.path(),
+        shorten(&error.inner().to_string(), CHARS_MAX)
+    )
 }
 
 /// The fields of the query.

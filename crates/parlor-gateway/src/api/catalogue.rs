@@ -1,19 +1,20 @@
 //! Adding character cards to a running world, removing them, and serving pictures.
 
 use crate::access::Viewer;
-use crate::extract::{Path, Query, read_body};
+use crate::extract::{Path, Query};
 use crate::middleware::etag;
 use crate::openapi::errors::{OperatorErrors, WorldErrors};
 use crate::operator::Operator;
 use crate::problem::{Problem, unknown_character};
 use crate::state::AppState;
+use crate::uploads::{CARD_LIMIT, UploadTurn, Uploader, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use parlor_import::card::read_card;
+use parlor_import::card::read_uploaded_card;
 use parlor_import::catalogue::{CardImportError, CardImporter, ImportOptions, SlugChoice};
-use parlor_model::card::{Card, Media, limits};
+use parlor_model::card::{Card, Media};
 use parlor_model::session::character_id;
 use parlor_model::world::Objection;
 use parlor_model::{Character, Origin, Slug, World};
@@ -85,9 +86,9 @@ pub(crate) async fn import(
         })?,
     };
 
-    let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
+    let (turn, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
     require_changeable_cast(&app)?;
-    let card = parse_card(bytes).await?;
+    let card = parse_card(&turn, bytes).await?;
 
     let slug = query.slug.map(Slug::new).transpose();
     let slug = slug.map_err(|error| Problem::malformed("invalid_query", error.to_string()))?;
@@ -125,9 +126,9 @@ pub(crate) async fn import(
 }
 
 /// Parses a card's file on a blocking thread, because a large one takes a while to unpack.
-pub(super) async fn parse_card(bytes: Vec<u8>) -> Result<Card, Problem> {
-    let read = tokio::task::spawn_blocking(move || read_card(&bytes)).await;
-    read.map_err(|_| Problem::internal())?
+pub(super) async fn parse_card(turn: &UploadTurn, bytes: Vec<u8>) -> Result<Card, Problem> {
+    turn.parse(move || read_uploaded_card(&bytes))
+        .await?
         .map_err(|error| Problem::malformed("invalid_card", error.to_string()))
 }
 

@@ -1,6 +1,7 @@
 //! Extractors for small JSON or form bodies, and for the client's address.
 
-use crate::extract::{is_json, media_type, parse_json, parse_object, read_body};
+use crate::bodies::read_body;
+use crate::extract::{is_json, media_type, parse_json, parse_object};
 use crate::problem::Problem;
 use axum::body::Body;
 use axum::extract::{ConnectInfo, Form, FromRef, FromRequest, FromRequestParts, Request};

@@ -8,9 +8,10 @@ use self::draft::{CharacterDraft, check_fit, nameless, read};
 use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
-use crate::extract::{JsonBody, Path, Query, read_body};
+use crate::extract::{JsonBody, Path, Query};
 use crate::problem::{Problem, excerpt};
 use crate::state::AppState;
+use crate::uploads::{picture_limit, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
@@ -516,7 +517,8 @@ pub(crate) async fn change_picture(
     request: Request,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let found = owned(&person, &app, &id)?;
-    let picture = Picture::new(&read_body(request, PICTURE_BYTES_MAX).await?)
+    let (_turn, bytes) = receive_upload(request, &person, picture_limit(PICTURE_BYTES_MAX)).await?;
+    let picture = Picture::new(&bytes)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
     let unchanged = CharacterDraft::default();
     change(&person, &app, found, &unchanged, Some(picture)).await

@@ -1,11 +1,12 @@
 //! A person's personas: who they are in their talks.
 
 use crate::auth::Person;
-use crate::extract::{JsonBody, Path, parse_id, read_body};
+use crate::extract::{JsonBody, Path, parse_id};
 use crate::middleware::etag;
 use crate::openapi::errors::IdErrors;
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::uploads::{picture_limit, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, StatusCode};
@@ -187,7 +188,8 @@ pub(crate) async fn change_persona_picture(
     request: Request,
 ) -> Result<StatusCode, Problem> {
     let persona = app.talks.persona(person.account.0, parse_id(&id)?).await?;
-    let picture = Picture::new(&read_body(request, PICTURE_BYTES_MAX).await?)
+    let (_turn, bytes) = receive_upload(request, &person, picture_limit(PICTURE_BYTES_MAX)).await?;
+    let picture = Picture::new(&bytes)
         .map_err(|why| Problem::refused("invalid_picture", format!("the picture {why}")))?;
     set_picture(
         &app,

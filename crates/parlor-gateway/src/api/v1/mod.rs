@@ -20,7 +20,7 @@ mod request;
 mod responses;
 mod stream;
 
-use crate::extract::read_body;
+use crate::bodies::read_body;
 use crate::problem::Problem;
 use crate::state::AppState;
 use axum::Json;
@@ -31,11 +31,8 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use serde_json::json;
-use std::time::Duration;
 
 const PATH_PREFIX: &str = "/v1/";
-/// How long a client may take to send its request.
-const BODY_TIME_MAX: Duration = Duration::from_secs(120);
 
 /// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
@@ -49,11 +46,7 @@ pub(crate) fn router(app: AppState) -> Router {
 }
 
 async fn body_of(request: Request, state: &OpenAiState) -> Result<Vec<u8>, Problem> {
-    let reading = read_body(request, state.app.limits.body_bytes_max);
-    let too_late = |_| Problem::unavailable("the request took too long to arrive: send it again");
-    tokio::time::timeout(BODY_TIME_MAX, reading)
-        .await
-        .map_err(too_late)?
+    read_body(request, state.app.limits.body_bytes_max).await
 }
 
 #[derive(Clone)]

@@ -5,6 +5,7 @@ use super::form::{FormFields, SentForm};
 use super::invalid;
 use super::messages::{SentMessage, SentTalk};
 use super::names::name;
+use crate::extract::{describe_mismatch, parse_json};
 use crate::problem::Problem;
 use parlor_model::Sampling;
 use parlor_model::client::ReplyForm;
@@ -167,11 +168,10 @@ pub(super) fn checked(sampling: Sampling) -> Result<Sampling, Problem> {
 
 /// Parses a request body. An error names the field that has the wrong type.
 pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
-    let value: Value = serde_json::from_slice(body)
-        .map_err(|e| Problem::malformed("invalid_json", format!("the body is not JSON: {e}")))?;
+    let value = parse_json(body)?;
     serde_path_to_error::deserialize(value).map_err(|e| {
         let path = e.path().to_string();
-        let detail = format!("field '{path}': {}", e.inner());
+        let detail = describe_mismatch(&e);
         Problem::malformed("invalid_type", detail).with("param", path)
     })
 }

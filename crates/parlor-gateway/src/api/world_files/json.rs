@@ -1,5 +1,6 @@
 //! The JSON of the editor for worlds.
 
+use crate::extract::parse_object;
 use crate::problem::{Problem, excerpt};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -152,6 +153,53 @@ pub(crate) struct CardUpload {
     file: String,
     /// Its bytes in Base64.
     data: String,
+}
+
+impl NewWorldRequest {
+    /// Reads a request in which only the cards' data may be long. Any other text is copied several times, for example
+    /// into an error message.
+    pub(super) fn read(mut json: Value) -> Result<Self, Problem> {
+        const TEXT_BYTES_MAX: usize = 1 << 20;
+
+        let mut files = Vec::new();
+        for card in json
+            .get_mut("cards")
+            .and_then(Value::as_array_mut)
+            .into_iter()
+            .flatten()
+        {
+            files.push(match card.get_mut("data") {
+                Some(Value::String(data)) => Some(std::mem::take(data)),
+                _ => None,
+            });
+        }
+        if text_bytes(&json) > TEXT_BYTES_MAX {
+            return Err(unusable(
+                "besides the cards' data, the request can have 1 MiB of text: shorten its names",
+            ));
+        }
+
+        let mut request: Self = parse_object(json)?;
+        for (card, data) in request.cards.iter_mut().zip(files) {
+            if let Some(data) = data {
+                card.data = data;
+            }
+        }
+        Ok(request)
+    }
+}
+
+/// The total length of the keys and strings in a value.
+fn text_bytes(json: &Value) -> usize {
+    match json {
+        Value::String(text) => text.len(),
+        Value::Array(items) => items.iter().map(text_bytes).sum(),
+        Value::Object(members) => members
+            .iter()
+            .map(|(key, value)| key.len() + text_bytes(value))
+            .sum(),
+        _ => 0,
+    }
 }
 
 impl TryFrom<NewWorldRequest> for NewWorld {

@@ -4,12 +4,14 @@
 pub(crate) mod drafting;
 mod json;
 
-use crate::extract::{Path, Query, read_body, read_json};
+use crate::bodies::BodyLimit;
+use crate::extract::{Path, Query, is_json, json_of_body, media_type, read_json};
 use crate::json::List;
 use crate::openapi::errors::OperatorErrors;
 use crate::operator::Operator;
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::uploads::{CARD_LIMIT, Uploader, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
@@ -20,7 +22,6 @@ use json::{
     WorldTrialRequest, unusable,
 };
 use parlor_model::Slug;
-use parlor_model::card::limits;
 use parlor_ports::world_editor::{
     DraftTrial, EditorError, NewWorld, WORLD_TEXT_BYTES_MAX, WORLD_UPLOAD_BYTES_MAX,
     WorldAttachment, WorldEditor, WorldStarter,
@@ -32,6 +33,11 @@ use utoipa::IntoParams;
 
 /// The largest body with a world file's text. Escaping makes a text longer, and changes come with it.
 const DRAFT_BYTES_MAX: usize = 2 * WORLD_TEXT_BYTES_MAX;
+const WORLD_LIMIT: BodyLimit = BodyLimit {
+    what: "the world",
+    bytes_max: WORLD_UPLOAD_BYTES_MAX,
+    remedy: "leave out some cards, or use 'parlor world import' on the server's machine",
+};
 /// The longest talk with a character of a draft.
 const TRIAL_LINES_MAX: usize = 40;
 
@@ -71,8 +77,15 @@ pub(crate) async fn create_world(
     State(app): State<AppState>,
     request: Request,
 ) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
-    let body: NewWorldRequest = read_json(request, WORLD_UPLOAD_BYTES_MAX).await?;
-    let saved = editor_of(&app)?.create(body.try_into()?).await?;
+    let is_json = is_json(&media_type(request.headers()));
+    let (turn, bytes) = receive_upload(request, Uploader::Operator, WORLD_LIMIT).await?;
+    let json = turn.parse(move || json_of_body(&bytes, is_json)).await??;
+    let new = turn
+        .parse(move || NewWorld::try_from(NewWorldRequest::read(json)?))
+        .await??;
+
+    let editor = editor_of(&app)?.clone();
+    let saved = turn.run(async move { editor.create(new).await }).await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
 }
 
@@ -102,14 +115,15 @@ pub(crate) async fn upload_world(
     Query(query): Query<WorldUploadQuery>,
     request: Request,
 ) -> Result<(StatusCode, Json<SavedWorldFile>), Problem> {
-    let starter = WorldStarter::Upload(read_body(request, WORLD_UPLOAD_BYTES_MAX).await?);
-    let saved = editor_of(&app)?
-        .create(NewWorld {
-            starter,
-            name: query.name,
-            title: None,
-        })
-        .await?;
+    let (turn, bytes) = receive_upload(request, Uploader::Operator, WORLD_LIMIT).await?;
+    let new = NewWorld {
+        starter: WorldStarter::Upload(bytes),
+        name: query.name,
+        title: None,
+    };
+
+    let editor = editor_of(&app)?.clone();
+    let saved = turn.run(async move { editor.create(new).await }).await??;
     Ok((StatusCode::CREATED, Json(saved.into())))
 }
 
@@ -333,8 +347,11 @@ pub(crate) async fn attach_to_world(
         }
     };
 
-    let bytes = read_body(request, limits::FILE_BYTES_MAX).await?;
-    let attached = editor_of(&app)?.attach(&name, kind, bytes).await?;
+    let (turn, bytes) = receive_upload(request, Uploader::Operator, CARD_LIMIT).await?;
+    let editor = editor_of(&app)?.clone();
+    let attached = turn
+        .run(async move { editor.attach(&name, kind, bytes).await })
+        .await??;
     Ok((StatusCode::CREATED, Json(attached.into())))
 }
 

@@ -4,9 +4,11 @@ use super::text::{CardTextShape, LoreEntryShape};
 use super::{owned, unknown, world_of};
 use crate::api::catalogue::parse_card;
 use crate::auth::Person;
-use crate::extract::{Path, read_body};
+use crate::bodies::BodyLimit;
+use crate::extract::Path;
 use crate::problem::Problem;
 use crate::state::AppState;
+use crate::uploads::{CARD_LIMIT, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::header;
@@ -19,12 +21,13 @@ use parlor_model::world::Llm;
 use parlor_model::{Slug, World};
 use serde::Serialize;
 use std::sync::Arc;
-use tokio::sync::Semaphore;
 use utoipa::ToSchema;
 
-const UPLOAD_BYTES_MAX: usize = 64 << 20;
-/// Bounds the memory that uploads take together: anybody can create an account.
-static UPLOADS: Semaphore = Semaphore::const_new(4);
+/// An archive may be larger than other cards, because most of it is not unpacked.
+const UPLOAD_LIMIT: BodyLimit = BodyLimit {
+    bytes_max: 64 << 20,
+    ..CARD_LIMIT
+};
 
 /// What a card file holds.
 #[derive(Debug, Serialize, ToSchema)]
@@ -67,17 +70,26 @@ pub(crate) async fn read_card(
     person: Person,
     State(app): State<AppState>,
     request: Request,
-) -> Result<Json<CardContents>, Problem> {
+) -> Result<Response, Problem> {
     person.require_account()?;
     let world = world_of(&app, None)?;
-    let _slot = UPLOADS.acquire().await.map_err(|_| Problem::internal())?;
-    let card = parse_card(read_body(request, UPLOAD_BYTES_MAX).await?).await?;
+    let context_tokens = world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS);
+
+    let (turn, bytes) = receive_upload(request, &person, UPLOAD_LIMIT).await?;
+    let card = parse_card(&turn, bytes).await?;
+    let contents = turn
+        .parse(move || contents_of(card, context_tokens))
+        .await?;
+    turn.respond(contents).await
+}
+
+fn contents_of(card: Card, context_tokens: u32) -> CardContents {
     let own = card.own();
-    let mut warnings = card.left_out(world.llm.context_tokens_max.unwrap_or(Llm::TALK_TOKENS));
+    let mut warnings = card.left_out(context_tokens);
     if own.dialect.is_some() {
         warnings.push("its dialect is left out: only the operator chooses one".to_owned());
     }
-    Ok(Json(CardContents {
+    CardContents {
         name: card.name(),
         system_prompt: card.fields().description.clone(),
         greeting: card.fields().first_mes.clone(),
@@ -87,7 +99,7 @@ pub(crate) async fn read_card(
         taken: parts_of(&card),
         warnings,
         whole_card: card.into_v3_without_picture(),
-    }))
+    }
 }
 
 fn parts_of(card: &Card) -> Vec<String> {
@@ -141,26 +153,25 @@ pub(crate) struct LorebookContents {
         (status = 400, description = "`invalid_lorebook`"),
         (status = 403, description = "`account_required`"),
     ))]
-pub(crate) async fn read_lorebook(
-    person: Person,
-    request: Request,
-) -> Result<Json<LorebookContents>, Problem> {
+pub(crate) async fn read_lorebook(person: Person, request: Request) -> Result<Response, Problem> {
     person.require_account()?;
-    let _slot = UPLOADS.acquire().await.map_err(|_| Problem::internal())?;
-    let bytes = read_body(request, UPLOAD_BYTES_MAX).await?;
+    let (turn, bytes) = receive_upload(request, &person, CARD_LIMIT).await?;
 
-    let reading = tokio::task::spawn_blocking(move || {
-        let book = card::read_lorebook(&bytes)?;
+    let reading = turn.parse(move || {
+        let book = card::read_uploaded_lorebook(&bytes)?;
+        drop(bytes);
         let left_behind = book.settings_left_behind().into_iter();
         let warning =
             |setting| format!("the lorebook's {setting} is left out: only its entries are added");
-        Ok(Json(LorebookContents {
+        Ok(LorebookContents {
             entries: book.entry_texts().into_iter().map(Into::into).collect(),
             warnings: left_behind.map(warning).chain(book.warnings()).collect(),
-        }))
+        })
     });
-    let read: Result<_, CardError> = reading.await.map_err(|_| Problem::internal())?;
-    read.map_err(|error| Problem::malformed("invalid_lorebook", error.to_string()))
+    let read: Result<_, CardError> = reading.await?;
+    let contents =
+        read.map_err(|error| Problem::malformed("invalid_lorebook", error.to_string()))?;
+    turn.respond(contents).await
 }
 
 /// The texts of a character of yours

@@ -3,9 +3,11 @@
 use crate::api::talk::door::{TalkDoor, TalkPath};
 use crate::api::talk::shapes::SessionShape;
 use crate::auth::Person;
-use crate::extract::{Query, read_body};
+use crate::bodies::BodyLimit;
+use crate::extract::Query;
 use crate::openapi::errors::IdErrors;
 use crate::problem::{Problem, excerpt};
+use crate::uploads::receive_upload;
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
@@ -15,11 +17,13 @@ use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use serde::{Deserialize, Serialize};
-use tokio::sync::Semaphore;
 use utoipa::{IntoParams, ToSchema};
 
-/// Bounds the memory that imports take together: anybody can create an account.
-static IMPORTS: Semaphore = Semaphore::const_new(2);
+const CHAT_LIMIT: BodyLimit = BodyLimit {
+    what: "the chat",
+    bytes_max: FILE_BYTES_MAX,
+    remedy: "split it into several files",
+};
 
 /// The format of a chat's file.
 #[derive(Debug, Clone, Copy, Deserialize, ToSchema)]
@@ -121,11 +125,10 @@ pub(crate) async fn import_session(
         .partner(&owner, query.world.as_deref(), &query.character)
         .await?;
 
-    let _slot = IMPORTS.acquire().await.map_err(|_| Problem::internal())?;
-    let bytes = read_body(request, FILE_BYTES_MAX).await?;
-    let read = tokio::task::spawn_blocking(move || read_transcript(&bytes)).await;
-    let ReadTranscript { chat, mut notes } = read
-        .map_err(|_| Problem::internal())?
+    let (turn, bytes) = receive_upload(request, &person, CHAT_LIMIT).await?;
+    let ReadTranscript { chat, mut notes } = turn
+        .parse(move || read_transcript(&bytes))
+        .await?
         .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
 
     let name = &partner.character.name;
@@ -144,7 +147,12 @@ pub(crate) async fn import_session(
     }
 
     let in_file = chat.person.clone();
-    let session = talks.import_chat(&owner, partner, chat, now).await?;
+    let service = talks.clone();
+    let importer = owner.clone();
+    let session = turn
+        .run(async move { service.import_chat(&importer, partner, chat, now).await })
+        .await??;
+
     let here = session.person_name(owner.name.as_deref());
     if !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
         let before = excerpt(&in_file);

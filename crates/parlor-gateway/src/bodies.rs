@@ -1,0 +1,180 @@
+//! Receives request bodies into a bounded amount of memory. Nothing is written to a disk, which a gateway may not have.
+
+use crate::problem::Problem;
+use axum::body::{Body, HttpBody};
+use axum::extract::Request;
+use axum::http::StatusCode;
+use futures::StreamExt;
+use parlor_model::text::byte_size;
+use std::time::Duration;
+use tokio::sync::{Semaphore, SemaphorePermit};
+
+/// Bodies are held in blocks of this size. The first block is not counted, so a short request never waits.
+pub(crate) const BLOCK_BYTES: usize = 64 << 10;
+/// Anybody can send a body that is not an upload, so it can't hold the shared memory for longer than this.
+const PLAIN_BODY_TIME_MAX: Duration = Duration::from_secs(120);
+
+/// The memory for all bodies that are not uploads. Like the memory itself, it belongs to the process.
+static PLAIN_BODIES: BodyMemory = BodyMemory::new(32 << 20);
+
+/// Memory that bodies share while they arrive. A body takes only as much as has arrived, so declaring a size costs others
+/// nothing.
+pub(crate) struct BodyMemory {
+    bytes: Semaphore,
+    /// Lets one body finish when the memory is used up. Otherwise incomplete bodies would wait for each other forever.
+    overdraft: Semaphore,
+}
+
+/// A whole body, with the permits for its memory.
+#[derive(Default)]
+pub(crate) struct ReceivedBody {
+    pub(crate) blocks: Vec<Vec<u8>>,
+    pub(crate) bytes: usize,
+    pub(crate) permits: Vec<SemaphorePermit<'static>>,
+    has_overdraft: bool,
+}
+
+/// The largest body that a route takes.
+#[derive(Clone, Copy)]
+pub(crate) struct BodyLimit {
+    /// The subject of the refusal, such as "the card".
+    pub(crate) what: &'static str,
+    pub(crate) bytes_max: usize,
+    pub(crate) remedy: &'static str,
+}
+
+impl BodyLimit {
+    pub(crate) fn check(self, bytes: u64) -> Result<(), Problem> {
+        if bytes <= self.bytes_max as u64 {
+            return Ok(());
+        }
+        let detail = format!(
+            "{} is larger than {}: {}",
+            self.what,
+            byte_size(self.bytes_max),
+            self.remedy
+        );
+        Err(
+            Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body_too_large", detail)
+                .with("limit", self.bytes_max),
+        )
+    }
+}
+
+impl BodyMemory {
+    pub(crate) const fn new(bytes: usize) -> Self {
+        Self {
+            bytes: Semaphore::const_new(bytes),
+            overdraft: Semaphore::const_new(1),
+        }
+    }
+
+    /// Reads a body, and pauses whenever there is no memory for more of it.
+    pub(crate) async fn receive(
+        &'static self,
+        body: Body,
+        limit: BodyLimit,
+    ) -> Result<ReceivedBody, Problem> {
+        limit.check(body.size_hint().lower())?;
+
+        let mut received = ReceivedBody::default();
+        let mut block = Vec::new();
+        let mut stream = body.into_data_stream();
+        while let Some(chunk) = stream.next().await {
+            let mut chunk = chunk.map_err(|_| {
+                Problem::malformed("broken_body", "the body ended before it was complete")
+            })?;
+            received.bytes += chunk.len();
+            limit.check(received.bytes as u64)?;
+
+            while block.len() + chunk.len() > BLOCK_BYTES {
+                block.extend_from_slice(&chunk.split_to(BLOCK_BYTES - block.len()));
+                received.blocks.push(block);
+                self.reserve_block(&mut received).await;
+                block = Vec::with_capacity(BLOCK_BYTES);
+            }
+            block.extend_from_slice(&chunk);
+        }
+        received.blocks.push(block);
+        Ok(received)
+    }
+
+    async fn reserve_block(&'static self, body: &mut ReceivedBody) {
+        if body.has_overdraft {
+            return;
+        }
+        let permit = tokio::select! {
+            biased;
+            permit = self.bytes.acquire_many(BLOCK_BYTES as u32) => permit,
+            permit = self.overdraft.acquire() => {
+                body.has_overdraft = true;
+                permit
+            }
+        };
+        body.permits
+            .push(permit.expect("the semaphores are never closed"));
+    }
+}
+
+/// Reads a body that is not an upload, failing if it is too large.
+pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<u8>, Problem> {
+    let limit = BodyLimit {
+        what: "the body",
+        bytes_max,
+        remedy: "send less text in one request",
+    };
+    let receiving = PLAIN_BODIES.receive(request.into_body(), limit);
+    let received = tokio::time::timeout(PLAIN_BODY_TIME_MAX, receiving)
+        .await
+        .map_err(|_| {
+            let seconds = PLAIN_BODY_TIME_MAX.as_secs();
+            Problem::unavailable(format!(
+                "the request has not arrived within {seconds} seconds: send it again"
+            ))
+        })?;
+    Ok(received?.blocks.concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures::future::join_all;
+    use futures::{FutureExt, stream};
+
+    const LIMIT: BodyLimit = BodyLimit {
+        what: "the file",
+        bytes_max: 1 << 20,
+        remedy: "split it",
+    };
+
+    #[tokio::test]
+    async fn bodies_that_exceed_the_memory_together_all_arrive_whole() {
+        static MEMORY: BodyMemory = BodyMemory::new(3 * BLOCK_BYTES);
+        let chunks: Vec<_> = (0..10).map(|byte| vec![byte; 50_001]).collect();
+        let bodies = (0..5).map(|_| async {
+            let slowly = stream::iter(chunks.clone()).then(|chunk| async {
+                tokio::task::yield_now().await;
+                Ok::<_, std::io::Error>(chunk)
+            });
+            let received = MEMORY.receive(Body::from_stream(slowly), LIMIT).await;
+            received.unwrap().blocks.concat()
+        });
+        assert!(
+            join_all(bodies)
+                .await
+                .iter()
+                .all(|bytes| *bytes == chunks.concat())
+        );
+    }
+
+    #[tokio::test]
+    async fn only_a_long_body_waits_while_the_memory_is_used_up() {
+        static MEMORY: BodyMemory = BodyMemory::new(BLOCK_BYTES);
+        let receive = |bytes| MEMORY.receive(vec![0; bytes].into(), LIMIT);
+        let holder = receive(3 * BLOCK_BYTES).await.unwrap();
+        assert!(receive(BLOCK_BYTES).now_or_never().is_some());
+        assert!(receive(BLOCK_BYTES + 1).now_or_never().is_none());
+        drop(holder);
+        assert!(receive(BLOCK_BYTES + 1).now_or_never().is_some());
+    }
+}

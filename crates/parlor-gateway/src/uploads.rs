@@ -1,0 +1,240 @@
+//! Shares a process's memory among the files that people upload.
+//!
+//! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
+//! connection keeps no turn from anybody. Small and large files have separate memory and turns.
+
+use crate::auth::Person;
+use crate::bodies::{BLOCK_BYTES, BodyLimit, BodyMemory};
+use crate::middleware::deadline::{RequestProgress, STALL_MAX};
+use crate::problem::Problem;
+use axum::body::{Body, HttpBody};
+use axum::extract::Request;
+use axum::http::header;
+use axum::response::{IntoResponse, Response};
+use parking_lot::Mutex;
+use parlor_model::card::limits;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::io::{self, Write};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit, mpsc};
+use tokio::time::timeout;
+use uuid::Uuid;
+
+const SMALL_BYTES_MAX: usize = 6 << 20;
+/// A sender can have this many small files on their way at once, or else one large file and one small one.
+const SHARE: u32 = 4;
+/// How long a response waits for the memory that other people's responses take.
+const RESPONSE_WAIT_MAX: Duration = Duration::from_secs(5);
+const RESPONSES_BYTES_MAX: usize = 48 << 20;
+const NEVER_CLOSED: &str = "the semaphores are never closed";
+
+static SMALL_FILES: BodyMemory = BodyMemory::new(32 << 20);
+static LARGE_FILES: BodyMemory = BodyMemory::new(64 << 20);
+static SMALL_TURNS: Semaphore = Semaphore::const_new(2);
+static LARGE_TURNS: Semaphore = Semaphore::const_new(1);
+/// The bytes by which the responses that are being sent may exceed their requests.
+static RESPONSES: Semaphore = Semaphore::const_new(RESPONSES_BYTES_MAX);
+static SHARES: Mutex<BTreeMap<Uploader, Weak<UploaderShare>>> = Mutex::new(BTreeMap::new());
+
+pub(crate) const CARD_LIMIT: BodyLimit = BodyLimit {
+    what: "the file",
+    bytes_max: limits::FILE_BYTES_MAX,
+    remedy: "export it as JSON, or with a smaller picture",
+};
+
+pub(crate) const fn picture_limit(bytes_max: usize) -> BodyLimit {
+    BodyLimit {
+        what: "the picture",
+        bytes_max,
+        remedy: "scale it down, or save it as JPEG",
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Uploader {
+    Account(Uuid),
+    /// All operators have one share, because they need no account.
+    Operator,
+}
+
+impl From<&Person> for Uploader {
+    fn from(person: &Person) -> Self {
+        Self::Account(person.account.0)
+    }
+}
+
+struct UploaderShare {
+    arriving: Arc<Semaphore>,
+    /// Only one upload of a sender waits for a turn, has one, or is being answered.
+    active: Arc<Semaphore>,
+}
+
+impl UploaderShare {
+    fn of(uploader: Uploader) -> Arc<Self> {
+        let mut shares = SHARES.lock();
+        if let Some(share) = shares.get(&uploader).and_then(Weak::upgrade) {
+            return share;
+        }
+
+        let share = Arc::new(Self {
+            arriving: Arc::new(Semaphore::new(SHARE as usize)),
+            active: Arc::new(Semaphore::new(1)),
+        });
+        shares.retain(|_, share| share.strong_count() > 0);
+        shares.insert(uploader, Arc::downgrade(&share));
+        share
+    }
+}
+
+/// What an upload holds until its response has been sent.
+struct UploadPermits {
+    _share: Arc<UploaderShare>,
+    _of_share: [OwnedSemaphorePermit; 2],
+    _memory: Vec<SemaphorePermit<'static>>,
+}
+
+/// An upload's turn to be parsed and stored. Keep it for as long as anything that was made from the file is in memory.
+#[derive(Clone)]
+pub(crate) struct UploadTurn {
+    _turn: Arc<SemaphorePermit<'static>>,
+    permits: Arc<UploadPermits>,
+    bytes: usize,
+}
+
+/// Receives a file, and waits for its turn.
+pub(crate) async fn receive_upload(
+    request: Request,
+    uploader: impl Into<Uploader>,
+    limit: BodyLimit,
+) -> Result<(UploadTurn, Vec<u8>), Problem> {
+    let declared = request.body().size_hint();
+    limit.check(declared.lower())?;
+    if let Some(progress) = request.extensions().get::<RequestProgress>() {
+        progress.treat_as_upload();
+    }
+
+    let is_small = declared.upper().unwrap_or(limit.bytes_max as u64) <= SMALL_BYTES_MAX as u64;
+    let (memory, part) = if is_small {
+        (&SMALL_FILES, 1)
+    } else {
+        (&LARGE_FILES, SHARE - 1)
+    };
+    let share = UploaderShare::of(uploader.into());
+    let arriving = share.arriving.clone().acquire_many_owned(part).await;
+    let body = memory.receive(request.into_body(), limit).await?;
+
+    let active = share.active.clone().acquire_owned().await;
+    let turns = if body.bytes <= SMALL_BYTES_MAX {
+        &SMALL_TURNS
+    } else {
+        &LARGE_TURNS
+    };
+    let turn = UploadTurn {
+        _turn: Arc::new(turns.acquire().await.expect(NEVER_CLOSED)),
+        permits: Arc::new(UploadPermits {
+            _share: share,
+            _of_share: [arriving, active].map(|permit| permit.expect(NEVER_CLOSED)),
+            _memory: body.permits,
+        }),
+        bytes: body.bytes,
+    };
+    Ok((turn, body.blocks.concat()))
+}
+
+impl UploadTurn {
+    /// Runs work that can't be cancelled. It keeps the turn even if the client hangs up, which could otherwise start any
+    /// number of readers.
+    pub(crate) async fn run<T: Send + 'static>(
+        &self,
+        work: impl Future<Output = T> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let turn = self.clone();
+        let task = tokio::spawn(async move { (work.await, turn) });
+        task.await
+            .map(|(result, _)| result)
+            .map_err(|_| Problem::internal())
+    }
+
+    /// Like [`Self::run`], for work that blocks.
+    pub(crate) async fn parse<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Problem> {
+        let parsed = self.run(tokio::task::spawn_blocking(work)).await?;
+        parsed.map_err(|_| Problem::internal())
+    }
+
+    /// Ends the turn with JSON that may be as large as the file. Its memory stays counted until the client has taken it,
+    /// or has stalled.
+    pub(crate) async fn respond(
+        self,
+        contents: impl Serialize + Send + 'static,
+    ) -> Result<Response, Problem> {
+        let blocks = self.parse(move || JsonBlocks::of(&contents)).await??;
+        let bytes: usize = blocks.iter().map(Vec::len).sum();
+
+        let excess = bytes
+            .saturating_sub(self.bytes + BLOCK_BYTES)
+            .min(RESPONSES_BYTES_MAX);
+        let memory = timeout(RESPONSE_WAIT_MAX, RESPONSES.acquire_many(excess as u32))
+            .await
+            .map_err(|_| {
+                Problem::unavailable(
+                    "the server is busy with other large files: try again in a minute",
+                )
+            })?;
+
+        let (sender, mut receiver) = mpsc::channel(1);
+        let permits = (self.permits, memory);
+        tokio::spawn(async move {
+            for block in blocks {
+                if sender
+                    .send_timeout(Ok::<_, Infallible>(block), STALL_MAX)
+                    .await
+                    .is_err()
+                {
+                    break;
+                }
+            }
+            drop(permits);
+        });
+
+        let headers = [
+            (header::CONTENT_TYPE, "application/json".to_owned()),
+            (header::CONTENT_LENGTH, bytes.to_string()),
+        ];
+        let stream = futures::stream::poll_fn(move |context| receiver.poll_recv(context));
+        Ok((headers, Body::from_stream(stream)).into_response())
+    }
+}
+
+/// Collects JSON in blocks. A single buffer would need up to three times the memory while it grows.
+#[derive(Default)]
+struct JsonBlocks(Vec<Vec<u8>>);
+
+impl JsonBlocks {
+    fn of(contents: &impl Serialize) -> Result<Vec<Vec<u8>>, Problem> {
+        let mut blocks = Self::default();
+        serde_json::to_writer(&mut blocks, contents).map_err(|_| Problem::internal())?;
+        Ok(blocks.0)
+    }
+}
+
+impl Write for JsonBlocks {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        match self.0.last_mut().filter(|block| block.len() < BLOCK_BYTES) {
+            Some(block) => block.write(&bytes[..bytes.len().min(BLOCK_BYTES - block.len())]),
+            None => {
+                self.0.push(Vec::with_capacity(BLOCK_BYTES));
+                self.write(bytes)
+            }
+        }
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
