@@ -140,6 +140,18 @@ pub fn pack(plain: &[u8]) -> Vec<u8> {
     }
 }
 
+/// The size of a model without compression, found without keeping it in memory. Counting stops at the largest size that
+/// is read.
+pub fn unpacked_len(file: &[u8]) -> usize {
+    let Some(([.., PACKED], body)) = file.split_at_checked(HEAD_BYTES) else {
+        return file.len();
+    };
+    let mut plain = ZlibDecoder::new(body).take(PLAIN_BYTES_MAX as u64);
+    // A damaged model is reported when it is read.
+    let _ = std::io::copy(&mut plain, &mut std::io::sink());
+    file.len().max(plain.get_ref().total_out() as usize)
+}
+
 /// Decompresses a model, keeping its header.
 fn unpack(packed: &[u8]) -> Result<Vec<u8>, InvalidModel> {
     let (head, body) = packed

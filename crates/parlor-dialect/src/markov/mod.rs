@@ -16,7 +16,7 @@ mod tokens;
 mod train;
 mod trie;
 
-pub use file::{InvalidModel, pack};
+pub use file::{InvalidModel, pack, unpacked_len};
 pub use ngram::MarkovOrder;
 pub use train::{TrainError, Trainer, TrainingStats};
 

@@ -5,11 +5,14 @@
 //! limit, and only the entries listed here are read.
 
 use anyhow::{Context, bail};
+use parlor_import::archives::{has_more_files_than, read_declared, unpacked_upload_bytes_max};
 use parlor_model::Slug;
 use parlor_model::card::limits::{JSON_BYTES_MAX, PICTURE_BYTES_MAX};
+use parlor_model::text::byte_size;
 use parlor_ports::catalogue::CATALOGUE_MAX;
+use parlor_ports::world_editor::WORLD_UPLOAD_BYTES_MAX;
 use std::collections::BTreeMap;
-use std::io::{Cursor, Read, Seek, Write};
+use std::io::{Cursor, Seek, Write};
 use std::path::{Component, Path};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipArchive, ZipWriter};
@@ -24,6 +27,8 @@ const FILE_BYTES_MAX: usize = 64 << 20;
 const RATIO_MAX: u64 = 1_000;
 /// The maximum number of files that a world names.
 const FILES_MAX: usize = 10_000;
+const REPACK: &str = "pack the world again with 'parlor world export'";
+
 const WORLD: &str = "world.toml";
 /// The settings file that this program reads from its working directory.
 const SETTINGS: &str = "parlor.toml";
@@ -52,11 +57,35 @@ pub struct BundledCharacter {
 
 impl WorldBundle {
     /// Packs the bundle. The same world always gives the same bytes.
-    pub fn write(&self, to: impl Write + Seek) -> anyhow::Result<()> {
+    pub fn write(&self, mut to: impl Write + Seek) -> anyhow::Result<()> {
+        let characters = self
+            .catalogue
+            .values()
+            .flat_map(|kept| kept.picture.iter().chain([&kept.card]));
+        let unpacked = self.text.len()
+            + self
+                .files
+                .values()
+                .chain(characters)
+                .map(Vec::len)
+                .sum::<usize>();
+        if unpacked > WORLD_UPLOAD_BYTES_MAX {
+            return self.write_as(CompressionMethod::Deflated, to);
+        }
+
+        // A world that compresses too well to be uploaded again is not compressed.
+        let mut packed = Cursor::new(Vec::new());
+        self.write_as(CompressionMethod::Deflated, &mut packed)?;
+        if unpacked > unpacked_bytes_max_of_upload(packed.get_ref()) {
+            return self.write_as(CompressionMethod::Stored, to);
+        }
+        Ok(to.write_all(packed.get_ref())?)
+    }
+
+    fn write_as(&self, method: CompressionMethod, to: impl Write + Seek) -> anyhow::Result<()> {
         let mut zip = ZipWriter::new(to);
         let mut put = |name: &str, bytes: &[u8]| -> anyhow::Result<()> {
-            let options =
-                SimpleFileOptions::default().compression_method(CompressionMethod::Deflated);
+            let options = SimpleFileOptions::default().compression_method(method);
             zip.start_file(name, options)?;
             zip.write_all(bytes)?;
             Ok(())
@@ -84,13 +113,17 @@ impl WorldBundle {
         Self::read_at_most(bytes, UNPACKED_BYTES_MAX)
     }
 
-    /// As [`Self::read`], with a lower limit for the total size of the unpacked files.
-    pub fn read_at_most(bytes: &[u8], unpacked_bytes_max: usize) -> anyhow::Result<Self> {
-        let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is not a packed world")?;
+    /// As [`Self::read`], with a server's lower limit for the total size of the unpacked files.
+    pub fn read_upload(bytes: &[u8]) -> anyhow::Result<Self> {
+        Self::read_at_most(bytes, unpacked_bytes_max_of_upload(bytes))
+    }
+
+    fn read_at_most(bytes: &[u8], unpacked_bytes_max: usize) -> anyhow::Result<Self> {
         let entries_max = 1 + FILES_MAX + 2 * usize::try_from(CATALOGUE_MAX).unwrap_or(usize::MAX);
-        if zip.len() > entries_max {
-            bail!("it has more than {entries_max} files");
+        if has_more_files_than(bytes, entries_max) {
+            bail!("it has more than {entries_max} files: {REPACK}");
         }
+        let mut zip = ZipArchive::new(Cursor::new(bytes)).context("it is not a packed world")?;
         if zip.has_duplicate_names() {
             bail!("it has two files of the same name");
         }
@@ -99,7 +132,7 @@ impl WorldBundle {
         let mut text = None;
         let mut left = unpacked_bytes_max;
         for n in 0..zip.len() {
-            let mut file = zip.by_index(n)?;
+            let file = zip.by_index(n)?;
             if file.is_dir() {
                 continue;
             }
@@ -114,23 +147,24 @@ impl WorldBundle {
                 .with_context(|| format!("'{shown}' does not belong in a packed world"))?;
 
             if file.size() / RATIO_MAX > file.compressed_size() {
-                bail!("'{shown}' is packed more than {RATIO_MAX} to 1");
+                bail!("'{shown}' is packed more than {RATIO_MAX} to 1: {REPACK}");
             }
-            let max = entry.bytes_max().min(left);
-            let mut unpacked = Vec::new();
-            file.by_ref()
-                .take(max as u64 + 1)
-                .read_to_end(&mut unpacked)
-                .with_context(|| format!("'{shown}' is damaged"))?;
-            if unpacked.len() > left {
+            let size = usize::try_from(file.size()).unwrap_or(usize::MAX);
+            if size > left {
                 bail!(
-                    "its files take more than {} MiB together",
-                    unpacked_bytes_max >> 20
+                    "its files take more than {} together, which is the limit for an archive of its size: leave some \
+                     out, pack it without compression, or unpack it on the server's machine",
+                    byte_size(unpacked_bytes_max)
                 );
             }
-            if unpacked.len() > max {
-                bail!("'{shown}' is larger than {} MiB", max >> 20);
+            if size > entry.bytes_max() {
+                bail!(
+                    "'{shown}' is larger than {}: leave it out",
+                    byte_size(entry.bytes_max())
+                );
             }
+            let unpacked =
+                read_declared(file, size).with_context(|| format!("'{shown}' is damaged"))?;
             left -= unpacked.len();
 
             match entry {
@@ -158,6 +192,11 @@ impl WorldBundle {
         }
         Ok(bundle)
     }
+}
+
+/// An uploaded world may always unpack to the size of one card's JSON.
+fn unpacked_bytes_max_of_upload(zip: &[u8]) -> usize {
+    unpacked_upload_bytes_max(zip.len()).clamp(JSON_BYTES_MAX, WORLD_UPLOAD_BYTES_MAX)
 }
 
 enum BundleEntry {

@@ -4,8 +4,6 @@ use parlor_model::json_schema::escape;
 use parlor_model::world::check::{FileProblem, LocatedFile};
 use parlor_ports::world_editor::WorldFinding;
 use serde_json::{Value, json};
-use std::collections::HashMap;
-use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 /// A problem that the caller has found, at the value that `pointer` names.
@@ -41,17 +39,12 @@ pub(crate) fn locate(text: &str, file: &str, problems: Vec<PointedProblem>) -> V
 /// Adds to each problem the pointer of the innermost value or table that begins at its place. The pointer is empty if
 /// there is none, as for a mistake of syntax.
 pub(crate) fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<WorldFinding> {
-    let mut pointers = HashMap::new();
-    if let Some(table) = Some(text)
-        .filter(|_| !problems.is_empty())
-        .and_then(|text| DeTable::parse(text).ok())
-    {
-        collect(
-            &Spanned::new(0..0, DeValue::Table(table.into_inner())),
-            "",
-            &mut pointers,
-        );
+    if problems.is_empty() {
+        return Vec::new();
     }
+    let root = DeTable::parse(text)
+        .ok()
+        .map(|table| DeValue::Table(table.into_inner()));
 
     let line_starts: Vec<usize> = std::iter::once(0)
         .chain(text.match_indices('\n').map(|(at, _)| at + 1))
@@ -61,7 +54,7 @@ pub(crate) fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<World
         let (within, _) = text[start..]
             .char_indices()
             .nth(problem.column.checked_sub(1)?)?;
-        pointers.get(&(start + within)).cloned()
+        pointer_at(root.as_ref()?, start + within)
     };
     let finding = |problem: FileProblem| WorldFinding {
         pointer: pointer_of(&problem).unwrap_or_default(),
@@ -70,28 +63,21 @@ pub(crate) fn with_pointers(text: &str, problems: Vec<FileProblem>) -> Vec<World
     problems.into_iter().map(finding).collect()
 }
 
-/// Notes the offsets at which the keys and values inside `node` begin. The parser has limited their depth.
-fn collect(node: &Spanned<DeValue<'_>>, pointer: &str, pointers: &mut HashMap<usize, String>) {
-    let mut add = |pointer: String, starts: [usize; 2], value: &Spanned<DeValue<'_>>| {
-        pointers.extend(starts.map(|start| (start, pointer.clone())));
-        collect(value, &pointer, pointers);
+/// The pointer, relative to `node`, of the innermost key or value that begins at `offset`. The parser has limited the depth.
+fn pointer_at(node: &DeValue<'_>, offset: usize) -> Option<String> {
+    let inside = |value: &DeValue<'_>, starts: &[usize]| {
+        pointer_at(value, offset).or_else(|| starts.contains(&offset).then(String::new))
     };
-    match node.get_ref() {
-        DeValue::Table(table) => {
-            for (key, value) in table {
-                add(
-                    format!("{pointer}/{}", escape(key.get_ref())),
-                    [key.span().start, value.span().start],
-                    value,
-                );
-            }
-        }
-        DeValue::Array(list) => {
-            for (index, value) in list.iter().enumerate() {
-                add(format!("{pointer}/{index}"), [value.span().start; 2], value);
-            }
-        }
-        _ => {}
+    match node {
+        DeValue::Table(table) => table.iter().find_map(|(key, value)| {
+            let rest = inside(value.get_ref(), &[key.span().start, value.span().start])?;
+            Some(format!("/{}{rest}", escape(key.get_ref())))
+        }),
+        DeValue::Array(list) => list.iter().enumerate().find_map(|(index, value)| {
+            let rest = inside(value.get_ref(), &[value.span().start])?;
+            Some(format!("/{index}{rest}"))
+        }),
+        _ => None,
     }
 }
 

@@ -5,12 +5,13 @@ use super::confinement::{OutsideKind, attachments_dir, is_own_bus_name, outside_
 use super::{WorldLocation, located, packing, text_changes};
 use crate::bundled;
 use anyhow::{Context, anyhow, ensure};
-use parlor_import::card::read_card;
+use parlor_import::card::read_uploaded_card;
 use parlor_model::Slug;
 use parlor_model::hex::hex;
 use parlor_model::name::NAME_CHARS_MAX;
 use parlor_model::spelling::shorten;
 use parlor_ports::world_editor::FormChange;
+use parlor_ports::world_editor::WORLD_TEXT_BYTES_MAX;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::collections::HashSet;
@@ -96,9 +97,10 @@ pub fn from_cards(
         ]);
     }
 
+    let mut text_bytes = 0;
     let mut taken = HashSet::new();
     for (file, bytes) in cards {
-        let card = read_card(&bytes).with_context(|| format!("'{}'", shorten(&file)))?;
+        let card = read_uploaded_card(&bytes).with_context(|| format!("'{}'", shorten(&file)))?;
         let own_name = card.name();
         let free_name = free_name(&own_name, &mut taken);
         if free_name != own_name {
@@ -116,6 +118,13 @@ pub fn from_cards(
                 character[key] = json!(list);
             }
         }
+        text_bytes += character.to_string().len();
+        ensure!(
+            text_bytes <= WORLD_TEXT_BYTES_MAX,
+            "with '{}', the cards' likes and catchphrases take more than {} MiB: shorten them",
+            shorten(&file),
+            WORLD_TEXT_BYTES_MAX >> 20
+        );
         changes.push(FormChange::Append("/characters".to_owned(), character));
         world.bundle.files.insert(path, bytes);
     }

@@ -5,7 +5,7 @@ use crate::worlds::bundle::is_plain;
 use crate::worlds::confinement::attachments_dir;
 use crate::worlds::starters::attachment_path;
 use crate::worlds::{directory_of, located};
-use parlor_import::card::{read_card, read_lorebook};
+use parlor_import::card::{read_uploaded_card, read_uploaded_lorebook};
 use parlor_model::Slug;
 use parlor_model::world::Face;
 use parlor_os::private;
@@ -24,11 +24,11 @@ pub(super) fn store(
     let unusable = |error: parlor_model::card::CardError| EditorError::Unusable(error.to_string());
     let (stem, name) = match kind {
         WorldAttachment::Card => {
-            let card = read_card(&bytes).map_err(unusable)?;
+            let card = read_uploaded_card(&bytes).map_err(unusable)?;
             (card.slug(), Some(card.name()))
         }
         WorldAttachment::Lorebook => {
-            read_lorebook(&bytes).map_err(unusable)?;
+            read_uploaded_lorebook(&bytes).map_err(unusable)?;
             (Slug::new("lorebook").expect("it is a slug"), None)
         }
         WorldAttachment::Picture(slug) => return store_picture(file, slug, bytes),

@@ -1,12 +1,12 @@
 //! Makes a new world from a template, a copy, cards or an upload, and opens it.
 
-use super::edited_file::{check_size, unwritable};
+use super::edited_file::{check_length, check_size, unwritable};
 use super::{EditorState, blocking, refused, unusable};
 use crate::process::opening::WorldOpener;
 use crate::worlds::bundle::WorldBundle;
 use crate::worlds::confinement::Confinement;
 use crate::worlds::starters::{self, StartedWorld};
-use crate::worlds::{self, located, packing};
+use crate::worlds::{self, footprint, located, packing};
 use anyhow::Context;
 use parlor_model::card::Card;
 use parlor_model::name::SLUG_BYTES_MAX;
@@ -14,9 +14,7 @@ use parlor_model::world::check::{FileProblem, FileProblems};
 use parlor_model::{Slug, World, encoding};
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::store::ConversationFilter;
-use parlor_ports::world_editor::{
-    EditorError, EditorResult, NewWorld, SavedWorld, WORLD_UPLOAD_BYTES_MAX, WorldStarter,
-};
+use parlor_ports::world_editor::{EditorError, EditorResult, NewWorld, SavedWorld, WorldStarter};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 
@@ -92,14 +90,16 @@ impl EditorState {
                 .map(str::trim)
                 .filter(|title| !title.is_empty());
             let title = given_title.or(new.name.as_deref()).unwrap_or(DEFAULT_TITLE);
-            if let WorldStarter::Upload(bytes) = &new.starter {
+            if let WorldStarter::Upload(bytes) = new.starter {
                 return state.adopt_upload(bytes, new.name.as_deref(), given_title);
             }
 
             let name = state.free_name(new.name.as_deref(), title)?;
             let started = match (new.starter, original) {
                 (_, Some(original)) => starters::from_copy(&name, title, &original),
-                (WorldStarter::Cards(cards), _) => starters::from_cards(&name, title, cards),
+                (WorldStarter::Cards(cards), _) => {
+                    starters::from_cards(&name, title, cards).and_then(within_memory)
+                }
                 (starter, _) => {
                     starters::from_template(&name, title, starter == WorldStarter::ChatTemplate)
                 }
@@ -112,14 +112,12 @@ impl EditorState {
     /// Unpacks an upload. Unlike the other starters it comes from elsewhere, so it is checked for what it names.
     fn adopt_upload(
         &self,
-        bytes: &[u8],
+        bytes: Vec<u8>,
         name: Option<&str>,
         title: Option<&str>,
     ) -> EditorResult<(Slug, StartedWorld)> {
-        let bundle = unpack(bytes)
-            .context("the file can't be used as a world")
-            .map_err(unusable)?;
-        check_size(&bundle.text)?;
+        let bundle = unpack(&bytes)?;
+        drop(bytes);
         let document = located::readable_part(&bundle.text);
         let own_name = document["world"]["name"].as_str().unwrap_or(DEFAULT_TITLE);
 
@@ -143,7 +141,7 @@ impl EditorState {
                 located::locate(text, &format!("{name}.toml"), violations),
             ));
         }
-        Ok((name, started))
+        Ok((name, within_memory(started).map_err(unusable)?))
     }
 
     /// The `given` name if it is free, or else a free one that is derived from `title`.
@@ -223,22 +221,37 @@ impl EditorState {
 }
 
 /// Reads a packed world, or a world file on its own.
-fn unpack(bytes: &[u8]) -> anyhow::Result<WorldBundle> {
+fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
+    const UNUSABLE: &str = "the file can't be used as a world";
     if bytes.starts_with(b"PK") {
-        return WorldBundle::read_at_most(bytes, WORLD_UPLOAD_BYTES_MAX);
+        let bundle = WorldBundle::read_upload(bytes)
+            .context(UNUSABLE)
+            .map_err(unusable)?;
+        return check_size(&bundle.text).map(|()| bundle);
     }
-    let decoded = encoding::decode(bytes)
+
+    // Decoding can at most halve the length.
+    check_length(bytes.len() / 2)?;
+    let text = encoding::decode(bytes)
         .ok()
-        .filter(|decoded| !decoded.text.contains('\0'));
-    let text =
-        decoded.filter(|decoded| located::readable_part(&decoded.text).get("world").is_some());
-    let text = text.context(
-        "it is neither a packed world (.world.zip) nor a world file (.toml) with a [world] table",
-    )?;
+        .map(|decoded| decoded.text.into_owned());
+    let text = text.filter(|text| !text.contains('\0')).unwrap_or_default();
+    check_size(&text)?;
+    if located::readable_part(&text).get("world").is_none() {
+        return Err(EditorError::Unusable(format!(
+            "{UNUSABLE}: it is neither a packed world (.world.zip) nor a world file (.toml) with a [world] table"
+        )));
+    }
     Ok(WorldBundle {
-        text: text.text.into_owned(),
+        text,
         ..WorldBundle::default()
     })
+}
+
+fn within_memory(world: StartedWorld) -> anyhow::Result<StartedWorld> {
+    check_size(&world.bundle.text)?;
+    footprint::check_bundle(&world.bundle)?;
+    Ok(world)
 }
 
 /// The world of a bundle, and the cards of its catalogue.

@@ -45,10 +45,12 @@ impl EditorState {
             )));
         }
 
-        let _checking = self.checking.acquire().await;
+        let checking = self.checking.clone().acquire_owned().await;
         let running = self.parts.registry.worlds().get(&file.name);
         let (state, edited, before) = (self.clone(), file.clone(), running.clone());
         let (text, document, mut loaded, review) = blocking(move || {
+            // The check goes on if its request is cancelled.
+            let _checking = checking;
             let saved = || before.clone().or_else(|| state.own.load(&edited.name).ok());
             let text =
                 references::apply_with_consequences(with_plain_line_ends(&text), changes, &saved);

@@ -1,6 +1,7 @@
 //! A world's file on disk, and its earlier versions.
 
 use crate::process::registry::RunningFile;
+use crate::worlds::footprint;
 use crate::worlds::{self, directory_of};
 use parlor_model::Slug;
 use parlor_model::hex::hex;
@@ -36,7 +37,14 @@ pub(super) fn with_plain_line_ends(text: &str) -> String {
 }
 
 pub(super) fn check_size(text: &str) -> EditorResult<()> {
-    if text.len() <= WORLD_TEXT_BYTES_MAX {
+    check_length(text.len())?;
+    footprint::check_toml(text).map_err(|error| {
+        EditorError::Unusable(format!("the world file can't be used on the page: {error}"))
+    })
+}
+
+pub(super) fn check_length(bytes: usize) -> EditorResult<()> {
+    if bytes <= WORLD_TEXT_BYTES_MAX {
         return Ok(());
     }
     Err(EditorError::Unusable(format!(

@@ -27,8 +27,9 @@ use std::io::Cursor;
 use std::sync::Arc;
 use tokio::sync::{Mutex, Semaphore};
 
-/// How many drafts are checked or played at once; further ones wait.
-const AT_ONCE_MAX: usize = 4;
+/// How many drafts are checked at once; further ones wait.
+const CHECKS_AT_ONCE_MAX: usize = 2;
+const TRIALS_AT_ONCE_MAX: usize = 4;
 
 /// The [`WorldEditor`] of a process.
 pub(super) struct LiveEditor(Arc<EditorState>);
@@ -40,7 +41,7 @@ struct EditorState {
     own: Arc<OwnWorlds>,
     /// Held while a file is written.
     writing: Mutex<()>,
-    checking: Semaphore,
+    checking: Arc<Semaphore>,
     playing: Semaphore,
     drafting: RunningDrafts,
 }
@@ -53,8 +54,8 @@ impl LiveEditor {
             own: own.unwrap_or_else(|| Arc::new(OwnWorlds::in_data_dir(&parts.settings.data_dir))),
             opener,
             writing: Mutex::default(),
-            checking: Semaphore::new(AT_ONCE_MAX),
-            playing: Semaphore::new(AT_ONCE_MAX),
+            checking: Arc::new(Semaphore::new(CHECKS_AT_ONCE_MAX)),
+            playing: Semaphore::new(TRIALS_AT_ONCE_MAX),
             drafting: RunningDrafts::default(),
         }))
     }
