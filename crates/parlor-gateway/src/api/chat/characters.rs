@@ -4,7 +4,7 @@ pub(crate) mod cards;
 mod draft;
 mod text;
 
-use self::draft::{CharacterDraft, check_fit, nameless, read};
+use self::draft::{CharacterDraft, check_fit, check_memory, nameless, read};
 use crate::access::Viewer;
 use crate::api::{catalogue, limit};
 use crate::auth::{NamedPerson, Person, invalid_token};
@@ -281,6 +281,7 @@ pub(crate) async fn create_character(
     let data = json!({ "first_mes": "", "extensions": { "parlor": own } });
     let card = json!({ "spec": "chara_card_v3", "spec_version": "3.0", "data": data });
     let card = draft.applied_to(&card.to_string())?;
+    check_memory(&world, &card, None)?;
     check_fit(&app, &world, &card).await?;
     check_likeness(&world, &card, None)?;
     let options = ImportOptions {
@@ -402,6 +403,7 @@ async fn change(
 
         let card = draft.applied_to(&kept.card)?;
         if draft.changes_persona(&before) {
+            check_memory(&world, &card, Some(&before))?;
             check_fit(app, &world, &card).await?;
         }
 
