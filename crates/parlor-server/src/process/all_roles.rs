@@ -1,6 +1,7 @@
 //! A process that has all roles: `parlor up`, or Parlor inside another program.
 
 use crate::process::faults;
+use crate::process::leftovers;
 use crate::process::opening::WorldOpener;
 use crate::process::role_keeper::RoleKeeper;
 use crate::process::server::Server;
@@ -59,6 +60,10 @@ impl Server {
         roles: &AllRoles,
         opener: Option<WorldOpener>,
     ) -> anyhow::Result<Talks> {
+        if let Some(opener) = &opener {
+            leftovers::remove_all(&opener.own_worlds(), &self.parts).await;
+        }
+
         let talks = self.start_whole_gateway(listener, roles.chat.clone(), opener)?;
         roles.keeper.start().await?;
         Ok(talks)

@@ -11,6 +11,7 @@ pub mod faults;
 pub mod gateway;
 pub mod gauges;
 mod inboxes;
+mod leftovers;
 pub mod lifecycle;
 pub mod model_slot;
 pub mod models;

@@ -19,6 +19,8 @@ use std::sync::Arc;
 pub const OWN_WORLDS_DIR: &str = "own-worlds";
 /// Where a world is written before it gets its name. No slug begins with a dot.
 const UNFINISHED: &str = ".unfinished";
+/// Holds the name of the unfinished world while its catalogue is being stored.
+const IMPORTING: &str = ".importing";
 /// Where the files of removed worlds are kept.
 const REMOVED: &str = ".removed";
 /// Where the drafts of worlds are kept.
@@ -116,13 +118,10 @@ impl OwnWorlds {
         loaded
     }
 
-    /// Writes a new world. It appears whole or not at all. Only one world may be written at a time.
-    pub(crate) fn create(&self, name: &Slug, bundle: &WorldBundle) -> io::Result<()> {
+    /// Writes the files of a new world, which stays hidden until it is [published](Self::publish). Only one world may be
+    /// unfinished at a time.
+    pub(crate) fn write_unfinished(&self, name: &Slug, bundle: &WorldBundle) -> io::Result<()> {
         let unfinished = self.dir.join(UNFINISHED);
-        if unfinished.exists() {
-            fs::remove_dir_all(&unfinished)?;
-        }
-
         let world_file = format!("{name}.toml");
         let files = bundle
             .files
@@ -139,7 +138,30 @@ impl OwnWorlds {
             file.write_all(bytes)?;
             file.sync_all()?;
         }
-        parlor_os::files::rename(&unfinished, &self.dir.join(name.as_str()))
+
+        let mut mark = private::create(&self.dir.join(IMPORTING))?;
+        writeln!(mark, "{name}")?;
+        mark.sync_all()
+    }
+
+    pub(crate) fn publish(&self, name: &Slug) -> io::Result<()> {
+        parlor_os::files::rename(&self.dir.join(UNFINISHED), &self.dir.join(name.as_str()))
+    }
+
+    /// The name of a world that was never published, but may have characters in the store.
+    pub(crate) fn unfinished_name(&self) -> Option<Slug> {
+        let line = fs::read_to_string(self.dir.join(IMPORTING)).ok()?;
+        Slug::new(line.strip_suffix('\n')?)
+            .ok()
+            .filter(|name| !self.has(name))
+    }
+
+    pub(crate) fn remove_unfinished_files(&self) -> io::Result<()> {
+        unless_missing(fs::remove_dir_all(self.dir.join(UNFINISHED)))
+    }
+
+    pub(crate) fn forget_unfinished_name(&self) -> io::Result<()> {
+        unless_missing(fs::remove_file(self.dir.join(IMPORTING)))
     }
 
     /// Moves a world's files aside, where the operator can still find them.
@@ -151,6 +173,13 @@ impl OwnWorlds {
             &self.dir.join(name.as_str()),
             &removed.join(format!("{name}-{}", now.format("%Y%m%d-%H%M%S%.3f"))),
         )
+    }
+}
+
+fn unless_missing(removed: io::Result<()>) -> io::Result<()> {
+    match removed {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
+        other => other,
     }
 }
 

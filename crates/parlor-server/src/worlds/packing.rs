@@ -136,7 +136,7 @@ pub struct UnpackedCharacter {
     pub outcome: Result<Option<ImportedCharacter>, CardImportError>,
 }
 
-/// Imports a bundle's characters into a world's catalogue, preferring their original slugs.
+/// Imports a bundle's characters into a world's catalogue, preferring their original slugs. Stops if the store fails.
 pub async fn import_catalogue(
     store: &dyn Store,
     world: &World,
@@ -159,6 +159,9 @@ pub async fn import_catalogue(
                 .import(&card, &options, SystemClock.now())
                 .await
                 .map(Some);
+        }
+        if let Err(CardImportError::Store(error)) = outcome {
+            return Err(error.into());
         }
         unpacked.push(UnpackedCharacter { slug, outcome });
     }

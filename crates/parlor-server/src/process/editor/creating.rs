@@ -2,6 +2,7 @@
 
 use super::edited_file::{check_length, check_size, unwritable};
 use super::{EditorState, blocking, refused, unusable};
+use crate::process::leftovers;
 use crate::process::opening::WorldOpener;
 use crate::worlds::bundle::WorldBundle;
 use crate::worlds::confinement::Confinement;
@@ -26,6 +27,7 @@ impl EditorState {
     pub(super) async fn create(self: Arc<Self>, new: NewWorld) -> EditorResult<SavedWorld> {
         let _writing = self.writing.lock().await;
         self.check_can_create()?;
+        self.remove_unfinished().await?;
         let (name, started) = self.start(new).await?;
         self.install(name, started).await
     }
@@ -54,18 +56,14 @@ impl EditorState {
     ) -> EditorResult<SavedWorld> {
         let opener = self.check_can_create()?;
         let StartedWorld { bundle, mut notes } = started;
-        let own = self.own.clone();
-        let slug = name.clone();
-        let (world, cards) = blocking(move || {
-            let checked = check_whole(&slug, &bundle)?;
-            own.create(&slug, &bundle)
-                .map_err(|error| unwritable(&own.file_of(&slug), &error))?;
-            Ok(checked)
-        })
-        .await?;
+        self.remove_unfinished().await?;
+        let written = self.write_whole_world(&name, bundle).await;
+        if let Err(error) = self.remove_unfinished().await {
+            tracing::warn!(%error, "the rest of an unfinished world stays until the next one is made");
+        }
+        notes.extend(written?);
         tracing::info!(world.name = %name, "the operator made a world");
 
-        notes.extend(self.fill_catalogue(&world, cards).await);
         if let Err(error) = opener.open(name.as_str()).await {
             notes.push(format!("it stays closed: {error}"));
         }
@@ -73,6 +71,44 @@ impl EditorState {
             notes,
             ..self.read(name.as_str()).await?
         })
+    }
+
+    async fn remove_unfinished(&self) -> EditorResult<()> {
+        leftovers::remove_unfinished_world(&self.own, &self.parts)
+            .await
+            .map_err(refused)
+    }
+
+    /// Writes a world's files and its catalogue. The world appears only with the last step. Returns notes for the operator.
+    async fn write_whole_world(
+        &self,
+        name: &Slug,
+        bundle: WorldBundle,
+    ) -> EditorResult<Vec<String>> {
+        // After a failure the catalogue is emptied, so it must have nothing else.
+        let listed = self.parts.store.catalogue(name).await;
+        if !listed.map_err(|error| refused(error.into()))?.is_empty() {
+            return Err(taken(name));
+        }
+
+        let own = self.own.clone();
+        let slug = name.clone();
+        let (world, cards) = blocking(move || {
+            let checked = check_whole(&slug, &bundle)?;
+            own.write_unfinished(&slug, &bundle)
+                .map_err(|error| unwritable(&own.file_of(&slug), &error))?;
+            Ok(checked)
+        })
+        .await?;
+
+        let filled = self.fill_catalogue(&world, cards).await;
+        let notes = filled
+            .context("the world was not made, because its characters can't be stored")
+            .map_err(refused)?;
+        self.own
+            .publish(name)
+            .map_err(|error| unwritable(&self.own.file_of(name), &error))?;
+        Ok(notes)
     }
 
     /// Chooses the new world's name, and returns it with its text and files.
@@ -152,11 +188,7 @@ impl EditorState {
                 && self.parts.registry.worlds().get(name).is_none()
                 && !self.has_past(name)
         };
-        let taken = |name: &Slug| {
-            EditorError::Refused(format!(
-                "this server has or had a world '{name}': choose another name"
-            ))
-        };
+
         if let Some(given) = given {
             let name = Slug::new(given).map_err(|error| unusable(error.into()))?;
             parlor_os::files::check_name(given.as_ref()).map_err(|error| unusable(error.into()))?;
@@ -197,27 +229,28 @@ impl EditorState {
     }
 
     /// Imports the characters of an uploaded world's catalogue. Returns a note for each that was left out.
-    async fn fill_catalogue(&self, world: &World, cards: Vec<(Slug, Card)>) -> Vec<String> {
-        if cards.is_empty() {
-            return Vec::new();
-        }
-        match packing::import_catalogue(&*self.parts.store, world, cards, false).await {
-            Ok(characters) => {
-                let failures = characters
-                    .into_iter()
-                    .filter_map(|one| Some((one.slug, one.outcome.err()?)));
-                failures
-                    .map(|(slug, error)| {
-                        format!("'{slug}' was not added to the catalogue: {error}")
-                    })
-                    .collect()
+    async fn fill_catalogue(
+        &self,
+        world: &World,
+        cards: Vec<(Slug, Card)>,
+    ) -> anyhow::Result<Vec<String>> {
+        let mut notes = Vec::new();
+        for character in packing::import_catalogue(&*self.parts.store, world, cards, false).await? {
+            if let Err(error) = character.outcome {
+                notes.push(format!(
+                    "'{}' was not added to the catalogue: {error}",
+                    character.slug
+                ));
             }
-            Err(error) => vec![format!(
-                "its catalogue was not imported whole: {}",
-                refused(error)
-            )],
         }
+        Ok(notes)
     }
+}
+
+fn taken(name: &Slug) -> EditorError {
+    EditorError::Refused(format!(
+        "this server has or had a world '{name}': choose another name"
+    ))
 }
 
 /// Reads a packed world, or a world file on its own.
