@@ -20,6 +20,9 @@ use utoipa::{PartialSchema, ToSchema};
 /// Media type of a problem.
 pub const PROBLEM_JSON: &str = "application/problem+json";
 
+pub(crate) const DISK_FULL: &str =
+    "the server's disk is full: ask whoever runs it to free some space, and then try again";
+
 /// Why a request was not carried out (RFC 9457).
 #[derive(Debug, Clone, PartialEq)]
 pub struct Problem {
@@ -183,7 +186,10 @@ impl IntoResponse for Problem {
 
 impl From<PortError> for Problem {
     fn from(error: PortError) -> Self {
-        if error.is_retryable() {
+        if error.is_disk_full() {
+            tracing::warn!(%error, "the store has no room");
+            Self::unavailable(DISK_FULL)
+        } else if error.is_retryable() {
             tracing::warn!(%error, "a port is unavailable");
             Self::service_down()
         } else {

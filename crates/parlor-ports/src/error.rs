@@ -11,6 +11,7 @@ pub type PortResult<T> = Result<T, PortError>;
 #[error("{message}")]
 pub struct PortError {
     retryable: bool,
+    is_disk_full: bool,
     retry_after: Option<Duration>,
     state: Option<AnswerState>,
     objection: Option<ModelObjection>,
@@ -34,11 +35,27 @@ impl PortError {
     pub fn retryable(context: &str, cause: impl fmt::Display) -> Self {
         Self {
             retryable: true,
+            is_disk_full: false,
             retry_after: None,
             state: None,
             objection: None,
             message: format!("{context}: {cause}"),
         }
+    }
+
+    /// The store has no room for the call, which may succeed once somebody has made some.
+    pub fn disk_full(context: &str) -> Self {
+        Self {
+            is_disk_full: true,
+            ..Self::retryable(
+                context,
+                "the disk is full: free some space on it, or enlarge it",
+            )
+        }
+    }
+
+    pub fn is_disk_full(&self) -> bool {
+        self.is_disk_full
     }
 
     /// The same call can never succeed.

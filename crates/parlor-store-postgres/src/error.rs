@@ -11,6 +11,7 @@ const CLASSES_RETRYABLE: [&str; 4] = ["08", "40", "53", "57"];
 const CODES_RETRYABLE: [&str; 2] = ["55P03", "25006"];
 /// The database was dropped: class 57, but not retryable.
 const DATABASE_DROPPED: &str = "57P04";
+const DISK_FULL: &str = "53100";
 
 /// True if the connection itself is lost, in which case the others in the pool probably are too.
 pub(crate) fn is_disconnect(error: &Error) -> bool {
@@ -30,6 +31,12 @@ pub(crate) fn port_error(what: &str, error: &Error) -> PortError {
         let remedy = "if the server's certificate comes from a private authority, as with Amazon RDS and Google \
                     Cloud SQL, add &sslrootcert=FILE to the store's URL";
         return PortError::terminal(what, format_args!("{error}: {remedy}"));
+    }
+    if error
+        .as_database_error()
+        .is_some_and(|cause| cause.code().as_deref() == Some(DISK_FULL))
+    {
+        return PortError::disk_full(what);
     }
     if is_retryable(error) {
         return PortError::retryable(what, error);

@@ -21,6 +21,8 @@ use tokio::sync::watch;
 
 /// A connection that has been idle this long is pinged before reuse.
 const IDLE_TRUSTED: Duration = Duration::from_secs(5);
+/// How long the disk counts as full after a statement has failed for lack of space.
+const DISK_FULL_FOR: Duration = Duration::from_secs(30);
 /// Longest schema name that PostgreSQL does not shorten, in bytes.
 const SCHEMA_BYTES_MAX: usize = 63;
 
@@ -80,6 +82,7 @@ pub struct PostgresStore {
     address: Arc<str>,
     /// When a connection was last found broken: older ones are suspect.
     broken_at: Arc<Mutex<Option<Instant>>>,
+    disk_full_at: Arc<Mutex<Option<Instant>>>,
 }
 
 impl Store for PostgresStore {}
@@ -118,6 +121,7 @@ impl PostgresStore {
             spare: Arc::default(),
             address,
             broken_at,
+            disk_full_at: Arc::default(),
         })
     }
 
@@ -206,7 +210,26 @@ impl PostgresStore {
         if is_disconnect(error) {
             self.suspect_connections();
         }
-        port_error(&format!("{what} (PostgreSQL at {})", self.address), error)
+        let error = port_error(&format!("{what} (PostgreSQL at {})", self.address), error);
+        if error.is_disk_full() {
+            *self.disk_full_at.lock() = Some(Instant::now());
+        }
+        error
+    }
+
+    /// Fails if a statement has recently found the disk full. A client has no other way to see the server's disk.
+    pub(crate) fn check_disk(&self) -> PortResult<()> {
+        if self
+            .disk_full_at
+            .lock()
+            .is_some_and(|at| at.elapsed() < DISK_FULL_FOR)
+        {
+            return Err(PortError::disk_full(&format!(
+                "PostgreSQL at {}",
+                self.address
+            )));
+        }
+        Ok(())
     }
 
     /// Notifies readers in this process of a new commit.

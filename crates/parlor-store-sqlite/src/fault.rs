@@ -7,12 +7,14 @@ use rusqlite::ErrorCode;
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Fault {
     #[error("{0}")]
-    Sqlite(#[from] rusqlite::Error),
+    Sqlite(#[source] rusqlite::Error),
     /// The requested data can't be stored.
     #[error("{0}")]
     Refused(String),
     #[error("the store is closed: open it again")]
     Closed,
+    #[error("the disk is full")]
+    DiskFull,
     /// No connection is available right now.
     #[error("{0}")]
     Unavailable(String),
@@ -20,10 +22,20 @@ pub(crate) enum Fault {
 
 pub(crate) type Result<T> = std::result::Result<T, Fault>;
 
+impl From<rusqlite::Error> for Fault {
+    fn from(error: rusqlite::Error) -> Self {
+        match error.sqlite_error_code() {
+            Some(ErrorCode::DiskFull) => Self::DiskFull,
+            _ => Self::Sqlite(error),
+        }
+    }
+}
+
 impl Fault {
     pub(crate) fn at(&self, doing: &str) -> PortError {
         let context = format!("sqlite: {doing}");
         match self {
+            Self::DiskFull => PortError::disk_full(&context),
             Self::Unavailable(_) => PortError::retryable(&context, self),
             Self::Sqlite(error) if is_transient(error) => PortError::retryable(&context, self),
             Self::Sqlite(error) if is_unmigrated(error) => PortError::terminal(
@@ -44,7 +56,6 @@ fn is_transient(error: &rusqlite::Error) -> bool {
         Some(
             ErrorCode::DatabaseBusy
                 | ErrorCode::DatabaseLocked
-                | ErrorCode::DiskFull
                 | ErrorCode::SystemIoFailure
                 | ErrorCode::CannotOpen
                 | ErrorCode::OutOfMemory
@@ -55,4 +66,18 @@ fn is_transient(error: &rusqlite::Error) -> bool {
 
 fn is_unmigrated(error: &rusqlite::Error) -> bool {
     error.to_string().starts_with("no such table")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_database_that_cannot_grow_reports_a_full_disk() {
+        let conn = rusqlite::Connection::open_in_memory().unwrap();
+        let filled = conn
+            .execute_batch("PRAGMA max_page_count = 2; CREATE TABLE t AS SELECT zeroblob(100000)");
+        let error = Fault::from(filled.unwrap_err()).at("write");
+        assert!(error.is_disk_full() && error.is_retryable(), "{error}");
+    }
 }

@@ -112,7 +112,7 @@ pub(crate) fn migrate(conn: &mut Connection) -> Result<()> {
 
 fn fault(error: rusqlite_migration::Error) -> Fault {
     match error {
-        rusqlite_migration::Error::RusqliteError { err, .. } => Fault::Sqlite(err),
+        rusqlite_migration::Error::RusqliteError { err, .. } => err.into(),
         other => Fault::Refused(other.to_string()),
     }
 }

@@ -1,6 +1,6 @@
 //! The thread that writes.
 
-use crate::checkpoints::Checkpoints;
+use crate::checkpoints::{Checkpoints, checkpoint};
 use crate::codec::{self, first};
 use crate::erase::{self, Eraser, Turn};
 use crate::fault::{Fault, Result};
@@ -311,6 +311,7 @@ impl Service {
                     self.write(&mut vec![job]);
                 }
             }
+            Err(Rollback::Whole(Fault::DiskFull)) => end_all(group, || Err(Fault::DiskFull)),
             Err(Rollback::Whole(fault)) => {
                 let text = fault.to_string();
                 let mut first = Some(fault);
@@ -337,6 +338,11 @@ impl Service {
         match &result {
             Ok(true) => self.notify.send_modify(|count| *count += 1),
             Ok(false) => {}
+            Err(Rollback::Request(Fault::DiskFull) | Rollback::Whole(Fault::DiskFull)) => {
+                self.undo();
+                // The log keeps the room that the failed transaction took. Emptying it may need room too, and then fails.
+                let _ = checkpoint(&self.conn, "TRUNCATE");
+            }
             Err(_) => self.undo(),
         }
         MutexGuard::unlock_fair(turn);

@@ -1,6 +1,6 @@
 //! The frames that the server sends: JSON objects, each with a `type`.
 
-use crate::problem::Problem;
+use crate::problem::{DISK_FULL, Problem};
 use crate::ws::action::ActionShape;
 use crate::ws::line::LineFrame;
 use axum::extract::ws::Utf8Bytes;
@@ -184,6 +184,7 @@ impl<'a> ServerFrame<'a> {
         };
         let message = match error {
             // A port's error message is only for the log.
+            ChatError::Port(error) if error.is_disk_full() => DISK_FULL.to_owned(),
             ChatError::Port(_) => {
                 "your line may not have been saved: resend it, with the same id if it had one"
                     .to_owned()

@@ -140,6 +140,7 @@ impl StoreAdmin for PostgresStore {
     }
 
     async fn ping(&self) -> PortResult<()> {
+        self.check_disk()?;
         self.with_connection("no answer", |mut connection| async move {
             connection.ping().await
         })

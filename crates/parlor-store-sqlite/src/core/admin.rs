@@ -6,6 +6,7 @@ use crate::core::commit;
 use crate::core::conversations;
 use crate::core::happenings::{PAUSED, RESUMED};
 use crate::decode::decode;
+use crate::fault::Fault;
 use crate::fault::Result;
 use crate::migrate;
 use crate::parameter::params;
@@ -20,6 +21,15 @@ use parlor_ports::server::ServerWarning;
 use parlor_ports::store::{KEY_LIFE, StoreAdmin, StoreIdentity};
 use parlor_ports::store_size::StoreSize;
 use std::time::Duration;
+
+/// With less free space than this, the disk counts as full.
+const FREE_BYTES_MIN: u64 = 256 << 10;
+
+/// The free space on the database's disk; `None` if it is in memory.
+fn free_bytes(conn: &rusqlite::Connection) -> Option<u64> {
+    let path = conn.path().filter(|path| !path.is_empty())?;
+    parlor_os::files::free_bytes(path.as_ref()).ok()
+}
 
 #[async_trait]
 impl StoreAdmin for SqliteStore {
@@ -62,6 +72,9 @@ impl StoreAdmin for SqliteStore {
         self.read("ping", |conn| {
             // The schema version is in the file's first page, so reading it checks that the file is accessible.
             conn.one_row("PRAGMA user_version", [], first::<i64>)?;
+            if free_bytes(conn).is_some_and(|free| free < FREE_BYTES_MIN) {
+                return Err(Fault::DiskFull);
+            }
             Ok(())
         })
         .await
@@ -83,12 +96,9 @@ impl StoreAdmin for SqliteStore {
              FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
         self.read("measure the store", |conn| {
             let (bytes, reusable): (u64, u64) = conn.one_row(PAGES, [], decode)?;
-            let free = conn
-                .path()
-                .and_then(|path| parlor_os::files::free_bytes(path.as_ref()).ok());
             Ok(StoreSize {
                 bytes,
-                free_bytes: free.map(|free| free.saturating_add(reusable)),
+                free_bytes: free_bytes(conn).map(|free| free.saturating_add(reusable)),
             })
         })
         .await

@@ -259,7 +259,11 @@ fn reachable_findings(
 
 async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding> {
     if let Err(error) = store.ping().await {
-        let remedy = "start the database, or check --store";
+        let remedy = if error.is_disk_full() {
+            "make room, and run this again"
+        } else {
+            "start the database, or check --store"
+        };
         return vec![Finding::bad("store", error, remedy)];
     }
     let mut findings = reachable_findings("store", store.name(), store.server_report().await);

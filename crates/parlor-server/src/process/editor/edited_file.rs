@@ -215,6 +215,15 @@ impl EditedFile {
 
 pub(super) fn unwritable(path: &Path, error: &io::Error) -> EditorError {
     let path = path.display();
+    if matches!(
+        error.kind(),
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded
+    ) {
+        return EditorError::Refused(format!(
+            "'{path}' can't be written, because the disk is full: free some space on it, and try again"
+        ));
+    }
+
     let has_remedy = matches!(
         error.kind(),
         io::ErrorKind::InvalidFilename | io::ErrorKind::ResourceBusy
