@@ -1,12 +1,35 @@
 //! Backoff: waits longer after each failure.
 
 use parlor_model::{Dice, Roll};
+use parlor_ports::PortResult;
+use parlor_ports::bus::{Bus, SubscribeOptions, Subscription};
 use parlor_telemetry::metric;
 use std::time::Duration;
+use tokio::time::Instant;
 use uuid::Uuid;
 
 const FIRST: Duration = Duration::from_millis(50);
 const LONGEST: Duration = Duration::from_secs(3);
+
+/// Subscribes, and keeps trying for `wait` if the bus is unavailable. Once it exists, a subscription reconnects by itself.
+pub(crate) async fn subscribe(
+    bus: &dyn Bus,
+    options: SubscribeOptions,
+    wait: Duration,
+) -> PortResult<Box<dyn Subscription>> {
+    let began = Instant::now();
+    let mut backoff = Backoff::new(Uuid::nil());
+    while began.elapsed() < wait {
+        match bus.subscribe(options.clone()).await {
+            Err(error) if error.is_retryable() => {
+                tracing::warn!(group = options.group, %error, "can't subscribe yet, will try again");
+                backoff.wait("subscribe").await;
+            }
+            result => return result,
+        }
+    }
+    bus.subscribe(options).await
+}
 
 /// Exponential backoff with full jitter: the n-th wait is uniform in 0..=min(50 ms · 2^n, 3 s), so that clients that
 /// lost the same server don't all retry at once.

@@ -159,7 +159,8 @@ pub struct Settings {
     /// The disk space available to the store, used to estimate when it will be full. Parlor can't
     /// see PostgreSQL's disk.
     pub store_capacity_bytes: Option<u64>,
-    /// How long a server or `migrate` waits at its start for a broker or a database, and `watch` for a server.
+    /// How long a server or `migrate` retries each step of its start while a broker or a database is unavailable, and how
+    /// long `watch` waits for a server.
     #[schemars(with = "String")]
     pub wait: Pace,
     /// Pause between lines; overrides the worlds' own.

@@ -47,18 +47,19 @@ pub(crate) async fn store_of_server(
     servers::postgres(settings, clock, faults).await
 }
 
-/// Retries connecting for at most `time` while a server is not up yet.
+/// Retries a step of the start for at most `time` while a server is unavailable. The step must be safe to repeat.
 ///
 /// # Errors
 /// Returns the error of the last attempt.
-pub async fn waiting<T, F: Future<Output = anyhow::Result<T>>>(
+pub async fn waiting<T, E: Into<anyhow::Error>, F: Future<Output = Result<T, E>>>(
     time: Duration,
-    connect: impl Fn() -> F,
+    step: impl Fn() -> F,
 ) -> anyhow::Result<T> {
     let began = Instant::now();
     let mut has_warned = false;
     loop {
-        match connect().await {
+        let result: anyhow::Result<T> = step().await.map_err(Into::into);
+        match result {
             Err(error)
                 if began.elapsed() < time
                     && error.downcast_ref().is_some_and(PortError::is_retryable) =>

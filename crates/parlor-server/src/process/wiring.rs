@@ -153,9 +153,10 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
     let store = open_store(&settings, &clock, faults.as_ref()).await?;
-    migrate(&*store, purpose.no_migrate).await?;
-    let retention = config.retention_policy(&*store).await?;
-    warn_of_changed_issuer(&settings, &*store).await?;
+    let wait = settings.wait.duration();
+    resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
+    let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
+    resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
 
     let bus = connect_bus(&settings, &store, &clock, faults).await?;
     if purpose.has_faults {
@@ -175,7 +176,8 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
     );
 
     let registry = WorldRegistry::new(RegistryOptions {
-        admission: WorldAdmission::new(&settings, &*store, &*bus).await?,
+        admission: resolve::waiting(wait, || WorldAdmission::new(&settings, &*store, &*bus))
+            .await?,
         bus: bus.clone(),
         runner: steps.runner.clone(),
         models: models.clone(),

@@ -47,6 +47,7 @@ impl Server {
             batch_max: settings.tuning.batch,
             lanes: settings.tuning.lanes,
             chain: settings.chain(),
+            subscribe_wait: settings.wait.duration(),
             // More concurrent calls would only queue at the provider, and time out there.
             slow_max: u16::try_from(settings.llm_concurrency_max).unwrap_or(u16::MAX),
             ..Concurrency::default()
@@ -196,6 +197,7 @@ impl Server {
         let served = BotApiRole {
             world: world.name.clone(),
             api: self.bot_service(),
+            subscribe_wait: self.parts.settings.wait.duration(),
         };
 
         self.lifecycle.vital("desk", served.run(self.shutdown()));

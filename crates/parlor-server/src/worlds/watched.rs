@@ -64,6 +64,7 @@ impl FileStamps {
 }
 
 /// A world as it was read from its files.
+#[derive(Clone)]
 pub(crate) struct WorldReading {
     pub(crate) location: WorldLocation,
     pub(crate) world: Arc<World>,

@@ -66,7 +66,9 @@ impl DispatcherRole {
             bus: &*self.bus,
             relay: &self.parts.relay,
         };
-        let mut subscription = route.subscribe(ChatInbox::Answers, load.prefetch).await?;
+        let mut subscription = route
+            .subscribe(ChatInbox::Answers, load.prefetch, load.subscribe_wait)
+            .await?;
         let lane = Lane::new(
             world,
             self.parts.runner.clone(),

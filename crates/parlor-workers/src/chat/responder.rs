@@ -76,7 +76,9 @@ impl ResponderWorker {
             relay: &self.parts.relay,
         };
         let prefetch = load.prefetch.saturating_add(load.slow_max);
-        let mut subscription = route.subscribe(ChatInbox::Lines, prefetch).await?;
+        let mut subscription = route
+            .subscribe(ChatInbox::Lines, prefetch, load.subscribe_wait)
+            .await?;
         let lane = Lane::new(
             world.clone(),
             self.parts.runner.clone(),

@@ -2,9 +2,11 @@
 //! world names inboxes for them, and otherwise within this process.
 
 use crate::relay::{ChatInbox, RelayHandle};
+use crate::retry;
 use parlor_model::World;
 use parlor_ports::PortResult;
 use parlor_ports::bus::{Bus, SubscribeOptions, Subscription};
+use std::time::Duration;
 
 pub(super) struct TurnRoute<'a> {
     pub(super) world: &'a World,
@@ -17,6 +19,7 @@ impl TurnRoute<'_> {
         &self,
         inbox: ChatInbox,
         prefetch: u16,
+        wait: Duration,
     ) -> PortResult<Box<dyn Subscription>> {
         let Some(answers) = &self.world.routing.answers else {
             return Ok(self.relay.local().subscribe(&self.world.name, inbox));
@@ -30,7 +33,7 @@ impl TurnRoute<'_> {
             inboxes,
             prefetch,
         };
-        self.bus.subscribe(options).await
+        retry::subscribe(self.bus, options, wait).await
     }
 
     /// True if an answer is safe on this route without a row in the outbox.

@@ -2,6 +2,7 @@
 //! deliveries. One role may act for one character or for a whole cast.
 
 use crate::relay::RelayHandle;
+use crate::retry;
 use crate::step::{
     BatchItem, DeferredStep, PreparedStep, StepBatch, StepResult, StepRunner, unknown_character,
 };
@@ -37,6 +38,8 @@ pub struct Concurrency {
     pub apart: Duration,
     /// Lines of a conversation that may be said in a row without the bus; 1 sends every line.
     pub chain: u16,
+    /// How long a role keeps trying to subscribe while the bus is unavailable.
+    pub subscribe_wait: Duration,
 }
 
 impl Default for Concurrency {
@@ -48,6 +51,7 @@ impl Default for Concurrency {
             slow_max: 1024,
             apart: Duration::ZERO,
             chain: 1,
+            subscribe_wait: Duration::ZERO,
         }
     }
 }
@@ -151,7 +155,12 @@ impl CharacterRole {
             inboxes: std::mem::take(&mut self.inboxes),
             prefetch: self.factory.load.prefetch.saturating_add(self.slow_max()),
         };
-        self.factory.bus.subscribe(options).await
+        retry::subscribe(
+            &*self.factory.bus,
+            options,
+            self.factory.load.subscribe_wait,
+        )
+        .await
     }
 
     fn slow_max(&self) -> u16 {
@@ -168,7 +177,10 @@ impl CharacterRole {
     pub async fn run(mut self, cancel: CancellationToken) -> Result<(), PortError> {
         let mut subscription = match self.listening.take() {
             Some(listening) => listening?,
-            None => self.subscribe().await?,
+            None => match cancel.run_until_cancelled(self.subscribe()).await {
+                Some(subscribed) => subscribed?,
+                None => return Ok(()),
+            },
         };
         let load = self.factory.load;
         let lane = Lane {

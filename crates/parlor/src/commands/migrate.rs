@@ -31,7 +31,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     let wait = config.settings.wait.duration();
     let store = resolve::waiting(wait, || resolve::store(&config.settings, clock.clone())).await?;
 
-    let pending = store.pending_migrations().await?;
+    let pending = resolve::waiting(wait, || store.pending_migrations()).await?;
     let report = |state: &str| match pending.as_slice() {
         [] => say("the store is up to date"),
         names => say(&format!("{state}: {}", names.join(", "))),
@@ -42,7 +42,7 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
         return Ok(ExitStatus::success_if(pending.is_empty()));
     }
 
-    store.migrate().await?;
+    resolve::waiting(wait, || store.migrate()).await?;
     report("applied")?;
 
     let bus = resolve::waiting(wait, || {
@@ -51,11 +51,12 @@ pub(crate) async fn run(config: &Config, args: MigrateArgs) -> anyhow::Result<Ex
     .await?;
     if bus.capabilities().shared {
         if args.take_over {
-            ownership::take_over(&*bus, &worlds).await?;
+            resolve::waiting(wait, || ownership::take_over(&*bus, &worlds)).await?;
         }
-        ownership::claim(&*bus, &*store, &worlds).await?;
+        resolve::waiting(wait, || ownership::claim(&*bus, &*store, &worlds)).await?;
         for world in &worlds {
-            bus.declare(&world.topology()).await?;
+            let topology = world.topology();
+            resolve::waiting(wait, || bus.declare(&topology)).await?;
             say(&format!("declared: the inboxes of {}", world.name))?;
         }
     }

@@ -6,6 +6,7 @@ mod reloading;
 use crate::process::admission::{self, WorldAdmission};
 use crate::process::catalogue::{CastVersions, CatalogueState, close_conversations_of};
 use crate::process::model_slot::ModelSlot;
+use crate::process::resolve;
 use crate::process::{inboxes, models, ownership, runtime, strangers};
 use crate::worlds::WorldLocation;
 use crate::worlds::watched::{FileStamps, WorldReading};
@@ -143,12 +144,17 @@ impl WorldRegistry {
     pub(crate) async fn start_with(&self, readings: Vec<WorldReading>) -> anyhow::Result<()> {
         let files = readings.iter().map(|reading| self.admit(reading));
         let files = files.collect::<anyhow::Result<Vec<_>>>()?;
-        ownership::claim(&*self.options.bus, self.store(), &files).await?;
+        let wait = self.admission().settings.wait.duration();
+        resolve::waiting(wait, || {
+            ownership::claim(&*self.options.bus, self.store(), &files)
+        })
+        .await?;
         self.record_retention(&files).await;
 
         let mut entries = self.entries.lock().await;
         for (reading, file) in readings.into_iter().zip(files) {
-            entries.push(self.enter(reading, file).await?);
+            entries
+                .push(resolve::waiting(wait, || self.enter(reading.clone(), file.clone())).await?);
         }
         self.renew_decision_models()
     }

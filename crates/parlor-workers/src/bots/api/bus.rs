@@ -1,6 +1,7 @@
 //! Serves the requests of bots on the bus.
 
 use super::BotService;
+use crate::retry;
 use bytes::Bytes;
 use parlor_model::{Slug, World};
 use parlor_ports::bots::{BotApi, BotError, BotReply};
@@ -8,6 +9,7 @@ use parlor_ports::bus::{Delivery, ForeignMessage, SubscribeOptions, Verdict};
 use parlor_ports::{PortError, PortResult};
 use serde_json::json;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
 /// Maximum number of requests taken from the bus at a time.
@@ -20,6 +22,8 @@ const REQUEST_BYTES_MAX: usize = 128 << 10;
 pub struct BotApiRole {
     pub world: Slug,
     pub api: Arc<BotService>,
+    /// How long it keeps trying to subscribe while the bus is unavailable.
+    pub subscribe_wait: Duration,
 }
 
 impl BotApiRole {
@@ -33,7 +37,8 @@ impl BotApiRole {
             inboxes: vec![world.inbox_of_directory()],
             prefetch: REQUESTS_AT_ONCE,
         };
-        let mut subscription = self.api.bus.subscribe(options).await?;
+        let mut subscription =
+            retry::subscribe(&*self.api.bus, options, self.subscribe_wait).await?;
         let settler = subscription.settler();
 
         loop {
