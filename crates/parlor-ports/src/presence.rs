@@ -34,6 +34,9 @@ pub struct RoleReport {
     /// By world, the names of the language models that it calls. Reported only by roles that run apart.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub models: BTreeMap<Slug, String>,
+    /// By world, its names on the bus. Earlier releases don't report them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub routings: BTreeMap<Slug, BTreeMap<String, String>>,
     /// The characters that it acts for; if empty, an acting role covers the whole cast.
     pub names: Vec<Slug>,
     /// Its process id; `None` before it has started.

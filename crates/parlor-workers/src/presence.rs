@@ -60,6 +60,10 @@ async fn keep_reporting(
                 .iter()
                 .filter_map(|world| Some((world.name.clone(), world.edition.file.clone()?)));
             report.world_files = files.collect();
+            let routings = worlds
+                .iter()
+                .map(|world| (world.name.clone(), world.routing.by_key()));
+            report.routings = routings.collect();
             described = Some(worlds);
         }
         report.worlds = runner.worlds().names();

@@ -33,6 +33,7 @@ impl Default for OpsData {
 
 pub(crate) fn role(role: &str) -> RoleReport {
     RoleReport {
+        routings: Default::default(),
         role: role.to_owned(),
         worlds: vec![slug("friends")],
         world_files: Default::default(),

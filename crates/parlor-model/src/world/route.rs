@@ -5,6 +5,7 @@ use crate::text::fnv1a;
 use crate::world::{Character, Origin};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
@@ -54,6 +55,22 @@ pub struct Routing {
     pub answers: Option<String>,
     /// The number of inboxes that shared work is spread over. At least 1.
     pub shards: u32,
+}
+
+impl Routing {
+    /// The values on which the roles of a world must agree, by their keys under `[routing]`. Roles of different releases
+    /// compare them, so their form must not change.
+    pub fn by_key(&self) -> BTreeMap<String, String> {
+        let values = [
+            ("inbox", format!("{:?}", self.inbox).to_lowercase()),
+            ("exchange", self.exchange.clone()),
+            ("queue", self.queue.text.clone()),
+            ("key", self.key.text.clone()),
+            ("answers", self.answers.clone().unwrap_or_default()),
+            ("shards", self.shards.to_string()),
+        ];
+        values.map(|(key, value)| (key.to_owned(), value)).into()
+    }
 }
 
 /// A name with placeholders: `{Name}`, `{slug}`, `{world}`, `{place}`, `{a}`, `{b}`.

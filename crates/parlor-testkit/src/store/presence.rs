@@ -15,6 +15,7 @@ fn id(n: u128) -> Uuid {
 
 fn report(role: &str, began: i64) -> RoleReport {
     RoleReport {
+        routings: Default::default(),
         role: role.to_owned(),
         worlds: vec![slug("friends")],
         world_files: [(slug("friends"), "/worlds/friends.toml".to_owned())].into(),

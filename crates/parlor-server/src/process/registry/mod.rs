@@ -6,7 +6,7 @@ mod reloading;
 use crate::process::admission::{self, WorldAdmission};
 use crate::process::catalogue::{CastVersions, CatalogueState, close_conversations_of};
 use crate::process::model_slot::ModelSlot;
-use crate::process::resolve;
+use crate::process::{agreement, resolve};
 use crate::process::{inboxes, models, ownership, runtime, strangers};
 use crate::worlds::WorldLocation;
 use crate::worlds::watched::{FileStamps, WorldReading};
@@ -145,10 +145,7 @@ impl WorldRegistry {
         let files = readings.iter().map(|reading| self.admit(reading));
         let files = files.collect::<anyhow::Result<Vec<_>>>()?;
         let wait = self.admission().settings.wait.duration();
-        resolve::waiting(wait, || {
-            ownership::claim(&*self.options.bus, self.store(), &files)
-        })
-        .await?;
+        resolve::waiting(wait, || self.claim(&files)).await?;
         self.record_retention(&files).await;
 
         let mut entries = self.entries.lock().await;
@@ -163,7 +160,7 @@ impl WorldRegistry {
     pub(crate) async fn open(&self, reading: WorldReading) -> anyhow::Result<()> {
         let file = self.admit(&reading)?;
         let files = std::slice::from_ref(&file);
-        ownership::claim(&*self.options.bus, self.store(), files).await?;
+        self.claim(files).await?;
 
         let mut entries = self.entries.lock().await;
         admission::check_own_inboxes(&file, entries.iter().map(|entry| entry.catalogue.file()))?;
@@ -178,6 +175,15 @@ impl WorldRegistry {
             return Err(error);
         }
         Ok(())
+    }
+
+    /// Checks that this process may use the worlds' names on a broker, and claims them for its store.
+    async fn claim(&self, worlds: &[Arc<World>]) -> anyhow::Result<()> {
+        let bus = &*self.options.bus;
+        if bus.capabilities().shared {
+            agreement::check_routing(self.store(), &**self.runner().clock(), worlds).await?;
+        }
+        ownership::claim(bus, self.store(), worlds).await
     }
 
     /// Stops running the world of this name. End its roles first.
