@@ -19,6 +19,11 @@ SELECT c.relname::text, format('%I.%I', n.nspname, c.relname),
 FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'";
 
+/// The names that a new table, view, sequence or index can't have in the current schema.
+const TAKEN_NAMES_SQL: &str = "
+SELECT name::text FROM (SELECT relname, relnamespace FROM pg_class UNION SELECT typname, typnamespace FROM pg_type) o (name, schema)
+JOIN pg_namespace n ON n.oid = o.schema WHERE n.nspname = current_schema() ORDER BY 1";
+
 /// The names of the objects that some of Parlor's migrations create. Indexes, constraints and triggers are not listed,
 /// because they belong to their tables.
 #[derive(Debug, Default)]
@@ -71,11 +76,63 @@ impl OwnObjects {
 fn created_by(line: &'static str) -> Option<(&'static str, &'static str)> {
     let rest = line.strip_prefix("CREATE ")?;
     let rest = rest.strip_prefix("OR REPLACE ").unwrap_or(rest);
+    let rest = rest.strip_prefix("UNIQUE ").unwrap_or(rest);
     let mut words = rest.split([' ', '(', ';']);
     Some((words.next()?, words.next()?.trim_matches('"')))
 }
 
+/// The names of the tables, views, sequences and indexes that these migrations create.
+fn relations_of(migrations: impl Iterator<Item = &'static str>) -> BTreeSet<&'static str> {
+    let created = migrations.flat_map(str::lines).filter_map(created_by);
+    created
+        .filter(|(kind, _)| matches!(*kind, "TABLE" | "VIEW" | "SEQUENCE" | "INDEX"))
+        .map(|(_, name)| name)
+        .collect()
+}
+
 impl PostgresStore {
+    /// Fails if another program has an object with a name that a pending migration needs.
+    pub(crate) async fn check_names_are_free(&self) -> PortResult<()> {
+        // The names are read first. If another process migrates meanwhile, its objects then count as Parlor's.
+        let taken = self.with_connection(
+            "can't list the database's tables",
+            |mut connection| async move {
+                sqlx::query_scalar::<_, String>(TAKEN_NAMES_SQL)
+                    .fetch_all(&mut *connection)
+                    .await
+            },
+        );
+        let mut taken = taken.await?;
+        let applied = self.applied_migrations().await?;
+
+        if applied.is_empty() || schema::has_ours(&applied) {
+            // A newer or edited schema is reported by the caller.
+            let Ok(applied_sql) = schema::sql_of(&applied) else {
+                return Ok(());
+            };
+            let ours = relations_of(applied_sql.into_iter());
+            let needed = relations_of(schema::pending_sql(&applied));
+            taken.retain(|name| needed.contains(name.as_str()) && !ours.contains(name.as_str()));
+        } else {
+            taken = vec![MIGRATIONS_TABLE.to_owned()];
+        }
+        if taken.is_empty() {
+            return Ok(());
+        }
+
+        let remedy = if schema::may_have_data(&applied) {
+            "Rename them, or move them to another schema"
+        } else if self.schema.is_some() {
+            "Name another schema or an empty database in the store's URL"
+        } else {
+            "Use an empty database, or give Parlor a schema of its own: add ?schema=parlor to the store's URL"
+        };
+        Err(PortError::terminal(
+            "the database has another program's tables with names that Parlor needs",
+            format_args!("{}. Nothing was changed. {remedy}", taken.join(", ")),
+        ))
+    }
+
     /// Parlor's objects in this database. The result is empty if the store has never been migrated.
     ///
     /// # Errors

@@ -54,6 +54,29 @@ pub(crate) fn tables() -> Vec<&'static str> {
         .collect()
 }
 
+/// True if any of these applied migrations is Parlor's. Other programs record theirs in a table of the same name.
+pub(crate) fn has_ours(applied: &HashMap<i64, Vec<u8>>) -> bool {
+    MIGRATIONS.iter().any(|known| {
+        applied
+            .get(&known.version)
+            .is_some_and(|sum| **sum == *known.checksum)
+    })
+}
+
+/// True if these migrations include all of the first release's. No server has run on a store with fewer.
+pub(crate) fn may_have_data(applied: &HashMap<i64, Vec<u8>>) -> bool {
+    const LAST_OF_FIRST_RELEASE: i64 = 25;
+    applied.contains_key(&LAST_OF_FIRST_RELEASE) && has_ours(applied)
+}
+
+/// The SQL of the migrations that are not among these.
+pub(crate) fn pending_sql(applied: &HashMap<i64, Vec<u8>>) -> impl Iterator<Item = &'static str> {
+    let pending = MIGRATIONS
+        .iter()
+        .filter(|known| !applied.contains_key(&known.version));
+    pending.map(|known| known.sql.as_str())
+}
+
 /// The SQL of these applied migrations, given by version with their checksums. Fails if one is not this program's.
 pub(crate) fn sql_of(applied: &HashMap<i64, Vec<u8>>) -> PortResult<Vec<&'static str>> {
     let mut versions = applied.keys();
@@ -100,6 +123,7 @@ impl PostgresStore {
 
     /// Names of the migrations that are not applied.
     pub(crate) async fn schema_pending(&self) -> PortResult<Vec<String>> {
+        self.check_names_are_free().await?;
         let applied = self.applied_migrations().await?;
         sql_of(&applied)?;
         let pending = MIGRATIONS
@@ -114,10 +138,15 @@ impl PostgresStore {
     /// migrating is released when it closes, whatever happens.
     pub(crate) async fn schema_migrate(&self) -> PortResult<()> {
         const WHAT: &str = "can't migrate the schema";
+        self.check_names_are_free().await?;
+
         let mut connection = self.private_connection(WHAT).await?;
         let mut migrator = migrator();
-        if let Some(schema) = &self.schema {
-            migrator.create_schema(schema.to_string());
+        // Even with IF NOT EXISTS, creating a schema takes a right that the owner of an existing one may lack.
+        if let Some(schema) = &self.schema
+            && !self.has_schema().await?
+        {
+            migrator.create_schema(format!("\"{schema}\""));
         }
 
         let result = apply_migrations(&mut connection, migrator, self.pooler_begin()).await;
@@ -133,6 +162,15 @@ impl PostgresStore {
             );
         }
         connection.close().await.map_err(failed)
+    }
+
+    async fn has_schema(&self) -> PortResult<bool> {
+        self.with_connection(READING, |mut connection| async move {
+            sqlx::query_scalar("SELECT current_schema() IS NOT NULL")
+                .fetch_one(&mut *connection)
+                .await
+        })
+        .await
     }
 
     fn migration_failed(&self, what: &str, error: MigrateError) -> PortError {

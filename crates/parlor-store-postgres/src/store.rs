@@ -88,14 +88,8 @@ pub struct PostgresStore {
 impl Store for PostgresStore {}
 
 impl PostgresStore {
-    /// Connects to the server at `url` (`postgres://user:password@host:port/database`, with libpq's parameters such
-    /// as `sslmode`). Doesn't check the schema: see
-    /// [`pending_migrations`](parlor_ports::store::StoreAdmin::pending_migrations).
-    ///
-    /// # Errors
-    /// Retryable if the server is unavailable; terminal if the URL is invalid or the server refuses us. No error
-    /// message contains the password.
-    pub async fn connect(
+    /// Connects with a URL that names no schema.
+    pub(crate) async fn connect_plainly(
         url: &str,
         options: PostgresOptions,
         clock: Arc<dyn Clock>,

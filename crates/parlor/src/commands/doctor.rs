@@ -277,7 +277,7 @@ async fn store_findings(store: &dyn Store, worlds: &[Arc<World>]) -> Vec<Finding
         Err(error) => Finding::bad(
             "migrations",
             error,
-            "use the program that made this schema, or a newer one",
+            "no server can start on this store until that is resolved",
         ),
     });
     if findings.last().is_some_and(|f| f.ok) {

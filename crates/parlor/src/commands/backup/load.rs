@@ -65,8 +65,14 @@ impl CheckedDump {
         Ok(Self { schema, script })
     }
 
-    /// Drops the `existing` objects from the database at `store`, and creates the dump's in their place.
-    pub(super) async fn load(&self, store: &str, existing: &OwnObjects) -> anyhow::Result<()> {
+    /// Drops the `existing` objects from the database at `store`, and creates the dump's in their place. `own_schema` is
+    /// the schema that the store was told to use.
+    pub(super) async fn load(
+        &self,
+        store: &str,
+        own_schema: Option<&str>,
+        existing: &OwnObjects,
+    ) -> anyhow::Result<()> {
         let schema = format!("'{}'", self.schema.replace('\'', "''"));
         let create_schema = format!(
             "DO $do$ BEGIN IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = {schema}) THEN
@@ -76,16 +82,21 @@ impl CheckedDump {
         // The script names its schema, which may differ from the one in this connection's search
         // path.
         let check_schema = format!(
-            "RESET search_path;
-            DO $do$ BEGIN IF current_schema() IS DISTINCT FROM {schema} THEN
-                RAISE 'the backup is of the schema %, but this store uses %: change the user''s search_path',
-                    {schema}, current_schema();
+            "DO $do$ BEGIN IF current_schema() IS DISTINCT FROM {schema} THEN
+                RAISE 'the backup is of the schema %, but this store uses %: name the former with ?schema= in the store''s URL',
+                    {schema}, coalesce(current_schema(), current_setting('search_path'));
             END IF; END $do$"
+        );
+
+        let set_path = own_schema.map_or_else(
+            || "RESET search_path".to_owned(),
+            |own| format!("SET search_path = \"{own}\""),
         );
 
         let mut psql = command("psql", store);
         psql.args(["--no-psqlrc", "--quiet", "--single-transaction"]);
         psql.args(["--set=ON_ERROR_STOP=1", "--output=/dev/null"]);
+        psql.args(["--command", &set_path]);
         for statement in drop_statements(existing)
             .iter()
             .chain([&create_schema, &check_schema])

@@ -4,7 +4,7 @@
 use anyhow::{Context, bail};
 use parlor_model::{SystemClock, container};
 use parlor_ports::store::StoreAdmin;
-use parlor_store_postgres::{PostgresOptions, PostgresStore};
+use parlor_store_postgres::{PostgresOptions, PostgresStore, without_schema};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
@@ -102,7 +102,7 @@ fn not_installed(program: &str) -> String {
 
 /// Builds the command for a database. The password is passed in the environment, which other users can't see.
 pub(super) fn command(program: &str, store: &str) -> Command {
-    let (address, password) = without_password(store);
+    let (address, password) = without_password(&without_schema(store).0);
     let mut command = Command::new(program);
     command.arg("--dbname").arg(address).stdin(Stdio::null());
     if let Some(password) = password {

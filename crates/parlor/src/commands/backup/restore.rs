@@ -157,7 +157,8 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
             return Err(holds_a_store(settings));
         }
         save_existing().await?;
-        dump.load(&settings.store, &existing).await?;
+        dump.load(&settings.store, store.schema(), &existing)
+            .await?;
     } else {
         // An earlier release's backup is migrated first, and the original must not change.
         let copy = copy_database(file, dir.join("restoring.db"))?;

@@ -1,0 +1,92 @@
+//! Connects to the schema that a store's URL names. Neither the driver nor PostgreSQL's programs know that parameter.
+
+use crate::schema::may_have_data;
+use crate::store::{PostgresOptions, PostgresStore};
+use parlor_model::Clock;
+use parlor_ports::PortResult;
+use std::sync::Arc;
+
+const HAS_STORE_SQL: &str = "SELECT to_regclass(format('%I.outbox', $1::text)) IS NOT NULL
+    AND to_regclass(format('%I._sqlx_migrations', $1::text)) IS NOT NULL";
+const IS_EMPTY_SQL: &str = "SELECT EXISTS (SELECT FROM pg_namespace n WHERE nspname = $1
+    AND NOT EXISTS (SELECT FROM pg_class WHERE relnamespace = n.oid))";
+
+/// Splits a URL into the one without the parameter `schema`, and that parameter's value.
+pub fn without_schema(url: &str) -> (String, Option<&str>) {
+    let Some((start, query)) = url.split_once('?') else {
+        return (url.to_owned(), None);
+    };
+    let schema = query
+        .rsplit('&')
+        .find_map(|pair| pair.strip_prefix("schema="));
+    let others: Vec<_> = query
+        .split('&')
+        .filter(|pair| !pair.starts_with("schema="))
+        .collect();
+    let url = format!("{start}?{}", others.join("&"));
+    (url.trim_end_matches('?').to_owned(), schema)
+}
+
+impl PostgresStore {
+    /// Connects to the server at `url` (`postgres://user:password@host:port/database`, with libpq's parameters such
+    /// as `sslmode`, and `schema`). Doesn't check the schema: see
+    /// [`pending_migrations`](parlor_ports::store::StoreAdmin::pending_migrations).
+    ///
+    /// # Errors
+    /// Retryable if the server is unavailable; terminal if the URL is invalid or the server refuses us. No error
+    /// message contains the password.
+    pub async fn connect(
+        url: &str,
+        options: PostgresOptions,
+        clock: Arc<dyn Clock>,
+    ) -> PortResult<Self> {
+        let (url, named) = without_schema(url);
+        let store = Self::connect_plainly(&url, options.clone(), clock.clone()).await?;
+        let Some(schema) = named.filter(|_| options.schema.is_none()) else {
+            return Ok(store);
+        };
+
+        if store.takes_the_place_of(schema).await? {
+            tracing::warn!(
+                "the URL names the schema '{schema}', but the store in the default schema is used, because it has \
+                 Parlor's data: remove 'schema' from the URL or, for a second store, create an empty schema and name that"
+            );
+            return Ok(store);
+        }
+        store.pool.close().await;
+        let schema = Some(schema.to_owned());
+        Self::connect_plainly(&url, PostgresOptions { schema, ..options }, clock).await
+    }
+
+    /// The schema that the store was told to use; `None` if it uses the first in the user's search path.
+    pub fn schema(&self) -> Option<&str> {
+        self.schema.as_deref()
+    }
+
+    /// True if this store, which is in the default schema, must be used although the URL names `schema`. Earlier releases
+    /// ignored the parameter, and their data must not seem to vanish. An empty schema is taken as made for a new store.
+    async fn takes_the_place_of(&self, schema: &str) -> PortResult<bool> {
+        let is_meant =
+            self.with_transaction("can't look for the schema", |mut transaction| async move {
+                let mut is_meant = false;
+                for sql in [HAS_STORE_SQL, IS_EMPTY_SQL] {
+                    is_meant |= sqlx::query_scalar::<_, bool>(sql)
+                        .bind(schema)
+                        .fetch_one(&mut *transaction)
+                        .await?;
+                }
+                transaction.rollback().await?;
+                Ok(is_meant)
+            });
+        if is_meant.await? {
+            return Ok(false);
+        }
+
+        match self.applied_migrations().await {
+            Ok(applied) => Ok(may_have_data(&applied)),
+            Err(error) if error.is_retryable() => Err(error),
+            // The table belongs to another program or user.
+            Err(_) => Ok(false),
+        }
+    }
+}
