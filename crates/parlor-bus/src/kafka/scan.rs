@@ -15,11 +15,12 @@ pub(super) fn scan(
     topic: &str,
     mut see: impl FnMut(i64, KafkaRecord),
 ) -> KafkaResult<()> {
-    let (low, end) = match fault::until_led(|| reader.fetch_watermarks(topic, 0, ANSWER_MAX)) {
-        Ok(marks) => marks,
-        Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => return Ok(()),
-        Err(error) => return Err(error),
-    };
+    let (low, end) = fault::until_led(|| match reader.fetch_watermarks(topic, 0, ANSWER_MAX) {
+        Err(error) if error.rdkafka_error_code().is_some_and(fault::is_gone) => {
+            confirm_missing(reader, topic).map(|()| (0, 0))
+        }
+        marks => marks,
+    })?;
     if low >= end {
         return Ok(());
     }
@@ -45,5 +46,16 @@ pub(super) fn scan(
         if offset + 1 >= end {
             return Ok(());
         }
+    }
+}
+
+/// Succeeds if a broker says that it has no such topic. The client also calls a partition unknown if it has merely had no
+/// answer about it.
+fn confirm_missing(reader: &BaseConsumer, topic: &str) -> KafkaResult<()> {
+    let metadata = reader.fetch_metadata(Some(topic), ANSWER_MAX)?;
+    let error = metadata.topics().first().and_then(|topic| topic.error());
+    match error.map_or(Code::LeaderNotAvailable, Code::from) {
+        code if fault::is_gone(code) => Ok(()),
+        code => Err(KafkaError::MetadataFetch(code)),
     }
 }

@@ -81,6 +81,15 @@ impl Finding {
         }
     }
 
+    /// A check that got no answer. `question` completes "couldn't find out".
+    fn undecided(check: &'static str, question: &str, why: impl std::fmt::Display) -> Self {
+        Self::bad(
+            check,
+            format!("couldn't find out {question}: {why}"),
+            "run this again when the store and the bus answer",
+        )
+    }
+
     fn bad(check: &'static str, detail: impl ToString, remedy: impl Into<String>) -> Self {
         Self {
             check,
@@ -190,7 +199,8 @@ async fn worlds_to_examine(
         found = RunningWorlds::stored(store).await;
     }
     if found.is_empty() {
-        let detail = format!("none runs, so {DEFAULT_WORLD} is examined; --world names another");
+        let why = store.map_or("couldn't find out which run", |_| "none runs");
+        let detail = format!("{why}, so {DEFAULT_WORLD} is examined; --world names another");
         findings.push(Finding::good("worlds", detail));
         return or_default(Vec::new());
     }
@@ -243,8 +253,15 @@ fn reachable_findings(
     name: &str,
     report: PortResult<ServerReport>,
 ) -> Vec<Finding> {
-    // A server that can't give a report still counts as answering.
-    let report = report.unwrap_or_default();
+    let report = match report {
+        Ok(report) => report,
+        Err(error) => {
+            let detail = format!(
+                "{name} answers, but its version and settings couldn't be checked: {error}"
+            );
+            return vec![Finding::good(check, detail)];
+        }
+    };
     let detail = if report.version.is_empty() {
         format!("{name} answers")
     } else {
@@ -337,7 +354,7 @@ async fn bus_findings(
         let detail = "embedded: it lives in the server's process, see gateway";
         let mut findings = vec![Finding::good("bus", detail)];
         for world in worlds {
-            findings.extend(dead_letters(&*bus, world).await);
+            findings.push(dead_letters(&*bus, world).await);
         }
         return findings;
     }
@@ -346,17 +363,26 @@ async fn bus_findings(
         Ok(()) => reachable_findings("bus", bus.capabilities().name, bus.server_report().await),
         Err(error) => {
             let remedy = "start the broker, or check --bus";
-            vec![Finding::bad("bus", error, remedy)]
+            let question = "who owns the worlds, and what waits in their inboxes";
+            return vec![
+                Finding::bad("bus", error, remedy),
+                Finding::undecided("owner", question, "the bus doesn't answer"),
+            ];
         }
     };
 
     let identity = store.identity().await;
     for world in worlds {
-        if let Ok(identity) = identity {
-            findings.extend(owner(&*bus, &identity, world).await);
+        match &identity {
+            Ok(identity) => findings.extend(owner(&*bus, identity, world).await),
+            Err(error) => findings.push(Finding::undecided(
+                "owner",
+                &format!("who owns {}", world.name),
+                error,
+            )),
         }
         findings.extend(inbox_findings(&*bus, world).await);
-        findings.extend(dead_letters(&*bus, world).await);
+        findings.push(dead_letters(&*bus, world).await);
     }
 
     bus.close().await;
@@ -387,29 +413,41 @@ async fn owner(bus: &dyn Bus, store: &StoreIdentity, world: &World) -> Option<Fi
             "owner",
             format!("the bus does not say who owns {name}: {why}"),
         ),
-        Err(error) => Finding::bad("owner", error, "check the bus"),
+        Err(error) => Finding::undecided("owner", &format!("who owns {name}"), error),
     })
 }
 
-/// Checks for dead letters. `None` if they can't be read; another finding says why.
-async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
+async fn dead_letters(bus: &dyn Bus, world: &World) -> Finding {
     // This tells the bus the name of the world's dead-letter queue, without creating anything.
     let mut topology = world.topology();
     topology.inboxes.clear();
-    bus.add_routes(&topology).await.ok()?;
 
     let name = &world.name;
-    let letters = bus.dead_letters(name, DEAD_LETTERS_MAX).await.ok()?;
+    let reading = async {
+        bus.add_routes(&topology).await?;
+        bus.dead_letters(name, DEAD_LETTERS_MAX).await
+    };
+    let letters = match reading.await {
+        Ok(letters) => letters,
+        Err(error) => {
+            return Finding::undecided(
+                "letters",
+                &format!("whether {name} has dead letters"),
+                error,
+            );
+        }
+    };
+
     let Some(oldest) = letters.first() else {
         let detail = format!("{name} has no dead letters");
-        return Some(Finding::good("letters", detail));
+        return Finding::good("letters", detail);
     };
     let more = if letters.len() == DEAD_LETTERS_MAX {
         " or more"
     } else {
         ""
     };
-    Some(Finding::bad(
+    Finding::bad(
         "letters",
         format!(
             "dead letters of {name}: {}{more}, the oldest from {}",
@@ -417,7 +455,7 @@ async fn dead_letters(bus: &dyn Bus, world: &World) -> Option<Finding> {
             minute(oldest.at)
         ),
         format!("`parlor dead-letters list --world {name}` says why; then `replay` or `drop` them"),
-    ))
+    )
 }
 
 async fn inbox_findings(bus: &dyn Bus, world: &World) -> Vec<Finding> {

@@ -65,7 +65,16 @@ pub(super) async fn findings(
 /// Reports a problem if people have signed in through an address of the issuer that no longer leads
 /// to their accounts.
 pub(super) async fn issuer(config: &Config, store: &dyn Store) -> Option<Finding> {
-    let known = store.issuers().await.ok()?;
+    let known = match store.issuers().await {
+        Ok(known) => known,
+        Err(error) => {
+            return Some(Finding::undecided(
+                "issuer",
+                "where people have signed in",
+                error,
+            ));
+        }
+    };
     let (what, remedy) = describe_change(&known, config.settings.issuer_url())?;
     Some(Finding::bad("issuer", what, remedy))
 }
