@@ -153,17 +153,18 @@ pub async fn assemble(config: &Config, purpose: ProcessKind<'_>) -> anyhow::Resu
         .has_faults
         .then(|| Arc::new(FaultSwitches::new(clock.clone())));
     let store = open_store(&settings, &clock, faults.as_ref()).await?;
-    let wait = settings.wait.duration();
-    resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
-    let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
-    resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
-
     let bus = connect_bus(&settings, &store, &clock, faults).await?;
     if purpose.has_faults {
         // A fault can only affect a line that is sent over the bus.
         settings.tuning.chain.get_or_insert(1);
     }
     check_backends(purpose.apart, &settings, &files, &*bus, &*store, &*cache)?;
+
+    // A store that is refused must not have been upgraded.
+    let wait = settings.wait.duration();
+    resolve::waiting(wait, || migrate(&*store, purpose.no_migrate)).await?;
+    let retention = resolve::waiting(wait, || config.retention_policy(&*store)).await?;
+    resolve::waiting(wait, || warn_of_changed_issuer(&settings, &*store)).await?;
 
     let meter = UsageMeter::with_rules(store.clone(), clock.clone(), settings.spending_rules()?);
     let models = ModelSlot::new(config, meter.clone(), clock.clone())?;
