@@ -153,19 +153,21 @@ impl CatalogueState {
         store: &dyn Store,
         now: DateTime<Utc>,
     ) -> anyhow::Result<()> {
-        let mut known = std::mem::take(&mut self.bots);
+        // The known bots are replaced only at the end, because the store may fail at any page.
+        let mut bots = BTreeMap::new();
         let mut after = None;
         loop {
             let page = store
                 .bots(&self.world.name, now, after.as_ref(), BOTS_AT_ONCE_MAX)
                 .await?;
             let Some(last) = page.last() else {
+                self.bots = bots;
                 return Ok(());
             };
             after = Some(last.name.clone());
 
             for bot in page {
-                let before = known.remove(&bot.name);
+                let before = self.bots.get(&bot.name).cloned();
                 let foreign = bot.is_foreign();
                 let own = |(dialect, who): &(Option<String>, Arc<Character>)| {
                     *dialect == bot.dialect
@@ -177,7 +179,7 @@ impl CatalogueState {
                     let character = self.world.bot_of(name, dialect.as_deref(), foreign);
                     (dialect, Arc::new(character))
                 });
-                self.bots.insert(bot.name, kept);
+                bots.insert(bot.name, kept);
             }
         }
     }
