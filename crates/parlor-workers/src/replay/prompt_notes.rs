@@ -4,7 +4,7 @@ use super::digest::digest;
 use crate::step::Dialects;
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::{Character, MessageId, Prompt};
+use parlor_model::{Character, MessageId, Name, Prompt};
 use parlor_ports::PortResult;
 use parlor_ports::dialect::{ChatModel, Dialect, Utterance};
 use std::collections::HashMap;
@@ -54,6 +54,7 @@ struct NotingDialect {
 }
 
 #[async_trait]
+#[warn(clippy::missing_trait_methods)]
 impl Dialect for NotingDialect {
     async fn speak(&self, prompt: &Prompt) -> PortResult<Utterance> {
         let said = self.dialect.speak(prompt).await?;
@@ -70,6 +71,30 @@ impl Dialect for NotingDialect {
 
     fn is_slow(&self) -> bool {
         self.dialect.is_slow()
+    }
+
+    fn keeps_own_life_scripted(&self) -> bool {
+        self.dialect.keeps_own_life_scripted()
+    }
+
+    fn looks_back(&self) -> Option<u32> {
+        self.dialect.looks_back()
+    }
+
+    fn shows_feelings(&self) -> bool {
+        self.dialect.shows_feelings()
+    }
+
+    fn consoles(&self, prompt: &Prompt) -> bool {
+        self.dialect.consoles(prompt)
+    }
+
+    fn needs_memories(&self, speaker: &Character, line: &str) -> bool {
+        self.dialect.needs_memories(speaker, line)
+    }
+
+    fn understands(&self, prompt: &Prompt, person: &Name) -> bool {
+        self.dialect.understands(prompt, person)
     }
 
     fn chat_model(&self, speaker: &Character) -> Option<&dyn ChatModel> {
