@@ -359,9 +359,12 @@ async fn a_model_without_a_price_is_refused_where_costs_are_limited() {
     let provider = provider().await;
     let scratch = Scratch::friends(Setting::Embedded).await;
     let limit = [("PARLOR_LIMITS__COST_PER_PERSON_DAY", "1")];
-    let server = up_with(&scratch, &limit, &["companions"]).await;
-    let refused = connect(&server.api().await, &choice(&provider, Provider::OpenAi)).await;
-    assert!(refused.text.contains("has no price"), "{}", refused.text);
+    // People talk with the Friends only in rooms.
+    for worlds in [&["companions"][..], &[]] {
+        let server = up_with(&scratch, &limit, worlds).await;
+        let refused = connect(&server.api().await, &choice(&provider, Provider::OpenAi)).await;
+        assert!(refused.text.contains("has no price"), "{}", refused.text);
+    }
     assert!(!model_file(&scratch).exists());
 }
 

@@ -9,6 +9,7 @@ use parlor_dialect::llm::{
     ClientOptions, Clients, DEFAULT_MODEL, ModelSpec, Models, NamedModel, Provider, ProviderKeys,
     ScriptedWorlds, UsageMeter, Wrap,
 };
+use parlor_engine::settings::rooms::has_talks;
 use parlor_model::world::DialectKind;
 use parlor_model::{Clock, Dice, SystemClock, World};
 use parlor_ports::model_connector::takes_model;
@@ -245,7 +246,7 @@ pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Re
     }
 
     let keys = config.keys()?;
-    let for_people = worlds.iter().filter(|world| world.has_chat());
+    let for_people = worlds.iter().filter(|world| has_talks(world));
     let mut names = for_people
         .flat_map(|world| named(world, settings, &keys))
         .chain(embedding_model(settings)?)
