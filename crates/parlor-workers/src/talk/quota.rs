@@ -15,6 +15,8 @@ use uuid::Uuid;
 const ALLOWANCES_MAX: usize = 10_000;
 /// A person who uses their whole quota causes at least this many requests to the cache.
 const RESERVATIONS: u64 = 16;
+/// How many accounts can ask the cache at the same time.
+const TURNS: u128 = 1_021;
 /// The window in which lines are counted.
 const WINDOW: Duration = Duration::from_secs(60);
 /// The size of the largest branch, and how much of a branch counts as one more line.
@@ -25,6 +27,9 @@ pub(crate) struct LineQuota {
     cache: Arc<dyn Cache>,
     per_minute_max: u64,
     allowances: Mutex<Allowances>,
+    /// Lines of one account ask the cache in turn. Otherwise each would reserve several, and one could be refused while
+    /// the reservations of the others are still on their way.
+    turns: Vec<tokio::sync::Mutex<()>>,
 }
 
 impl LineQuota {
@@ -33,6 +38,7 @@ impl LineQuota {
             cache,
             per_minute_max,
             allowances: Mutex::default(),
+            turns: (0..TURNS).map(|_| tokio::sync::Mutex::default()).collect(),
         }
     }
 
@@ -41,11 +47,17 @@ impl LineQuota {
         if self.allowances.lock().take(account) {
             return Ok(());
         }
+        let _turn = self.turns[(account.as_u128() % TURNS) as usize]
+            .lock()
+            .await;
+        if self.allowances.lock().take(account) {
+            return Ok(());
+        }
+
         let most = self.per_minute_max;
         let some = (most / RESERVATIONS).max(1);
         let key = format!("lines:{account}");
         let counted = self.cache.count(&key, some, WINDOW).await;
-        // Other lines of this account may have waited for the cache at the same time: all draw on one allowance.
         let mut allowances = self.allowances.lock();
         let ends_in = match counted {
             Ok(count) => {
