@@ -161,7 +161,7 @@ impl<'a> WrittenCalls<'a> {
         })?;
 
         let (speech, written) = reply.split_at(start);
-        if self.is_for_client && may_be_example(speech, written) {
+        if is_quoted(speech, written) || self.is_for_client && may_be_example(speech, written) {
             return None;
         }
 
@@ -269,6 +269,16 @@ impl<'a> WrittenCalls<'a> {
         let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
         words.find_map(|word| self.names.iter().copied().find(|name| *name == word))
     }
+}
+
+/// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.
+fn is_quoted(speech: &str, written: &str) -> bool {
+    let is_code = written.starts_with('`') && !written.starts_with("```");
+    let sentence = speech
+        .strip_suffix(['"', '\'', '`', '“', '‘', '„', '«'])
+        .or(is_code.then_some(speech));
+    let words = sentence.and_then(|sentence| sentence.strip_suffix(' '));
+    words.is_some_and(|words| words.ends_with(|last: char| last.is_alphanumeric() || last == ','))
 }
 
 /// True if the model may only be showing a call. A client runs whatever it gets, so plain JSON counts only as the whole

@@ -188,6 +188,7 @@ async fn ordinary_brackets_and_calls_in_reasoning_are_not_actions() {
     for (thought, said) in [
         ("", "I sell pies (hot ones) [and lanterns] {mostly}."),
         ("", "It has many functions. They all work."),
+        ("", r#"You typed 'sell({"item": "pie"})', but I won't."#),
         (
             r#"<think>I could call sell({"item": "pie"}).</think>"#,
             "Not today.",
