@@ -1,7 +1,7 @@
 //! Asks for the answer to a client's request. The answer is either JSON, or a line that may come with tool calls.
 
 use super::line::SpeechReader;
-use super::written_calls::WrittenCalls;
+use super::written_calls::{WrittenCalls, has_readable_arguments};
 use super::{Call, LineWanted, ReplyReader, unfenced};
 use crate::llm::clean::without_reasoning;
 use crate::llm::model::{
@@ -20,7 +20,8 @@ use tokio::sync::mpsc;
 const STOPS_MAX: usize = 4;
 const NOT_JSON_HINT: &str =
     "\nYour last reply was not JSON. Reply with the JSON and nothing else.\n";
-const BROKEN_CALL_HINT: &str = "\nYour last reply had a tool call in its text that could not be read. Call the tool properly.\n";
+const BROKEN_CALL_HINT: &str =
+    "\nYour last reply had a tool call that could not be read. Call the tool properly.\n";
 
 impl Call<'_> {
     /// Asks for the answer to `client`. Apart from old lines, nothing that the client sent is dropped from the prompt.
@@ -138,29 +139,27 @@ impl ReplyReader for CallingReader<'_> {
     }
 
     fn read(&mut self, reply: &Completion) -> Result<Utterance, String> {
-        let mut split = self.written.split(&reply.text);
-        let mut is_cut = false;
-        // An action that can't be read goes back to the model as a failed call, but a client must never get one.
-        if let Some((_, calls)) = split.as_mut().filter(|_| self.is_for_client)
-            && !calls.iter().all(|call| self.written.is_whole(call))
-        {
-            is_cut = reply.is_cut && self.has_firm_limit;
-            if !is_cut && self.line.send_back(BROKEN_CALL_HINT) {
-                return Err("wrote a tool call that can't be read".to_owned());
-            }
-            calls.clear();
+        let mut reply = reply.clone();
+        let is_at_limit = reply.is_cut && self.has_firm_limit;
+        let mut are_whole = reply.calls.iter().all(has_readable_arguments);
+        if let Some((speech, calls)) = self.written.split(&reply.text) {
+            are_whole &= calls.iter().all(|call| self.written.is_whole(call));
+            reply.text = speech.to_owned();
+            reply.calls.extend(calls);
+            // The limit has ended the call, and not the speech before it.
+            reply.is_cut = false;
         }
 
-        let split = split.map(|(speech, calls)| Completion {
-            text: speech.to_owned(),
-            calls: [reply.calls.clone(), calls].concat(),
-            // Otherwise the limit has ended the call, and not the speech before it.
-            is_cut,
-            ..reply.clone()
-        });
-        let reply = split.as_ref().unwrap_or(reply);
+        // An action that can't be read goes back to the model as a failed call, but a client must never get one.
+        if self.is_for_client && !are_whole {
+            if !is_at_limit && self.line.send_back(BROKEN_CALL_HINT) {
+                return Err("wrote a tool call that can't be read".to_owned());
+            }
+            reply.calls.clear();
+            reply.is_cut = is_at_limit;
+        }
 
-        let line = self.line.read(reply);
+        let line = self.line.read(&reply);
         let is_used_up = reply.is_cut && self.has_firm_limit;
         if reply.calls.is_empty() && !is_used_up {
             return line;
@@ -168,7 +167,7 @@ impl ReplyReader for CallingReader<'_> {
 
         let line = line.ok().or_else(|| self.line.salvage());
         let text = line.map(|line| line.text).unwrap_or_default();
-        Ok(answer(text, reply))
+        Ok(answer(text, &reply))
     }
 
     fn salvage(&mut self) -> Option<Utterance> {

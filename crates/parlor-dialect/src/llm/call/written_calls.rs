@@ -117,8 +117,7 @@ impl<'a> WrittenCalls<'a> {
 
     /// True if the call names a known tool, and its arguments could be read.
     pub(super) fn is_whole(&self, call: &ToolCall) -> bool {
-        self.names.contains(&call.name.as_str())
-            && serde_json::from_str::<Map<_, _>>(&call.arguments).is_ok()
+        self.names.contains(&call.name.as_str()) && has_readable_arguments(call)
     }
 
     pub(super) fn restart(&mut self) {
@@ -269,6 +268,10 @@ impl<'a> WrittenCalls<'a> {
         let mut words = text.rsplit(|c: char| !c.is_alphanumeric() && c != '_' && c != '-');
         words.find_map(|word| self.names.iter().copied().find(|name| *name == word))
     }
+}
+
+pub(super) fn has_readable_arguments(call: &ToolCall) -> bool {
+    serde_json::from_str::<Map<_, _>>(&call.arguments).is_ok()
 }
 
 /// True if the call stands in quotation marks or backticks inside a sentence, where the model only talks about it.

@@ -7,7 +7,7 @@ use parlor_dialect::llm::Provider;
 use parlor_dialect::registry;
 use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
 use parlor_model::Prompt;
-use parlor_model::client::{ClientParts, OfferedTool};
+use parlor_model::client::{ClientParts, OfferedTool, ToolCall};
 use parlor_model::prompt::PromptPlot;
 use parlor_ports::dialect::Dialect;
 use serde_json::json;
@@ -275,4 +275,25 @@ async fn a_server_that_would_drop_tools_is_asked_for_json() {
 
     assert_eq!(shop.answer().await, sold());
     assert_eq!(shop.tools_offered(0), [false; 2]);
+}
+
+#[tokio::test]
+async fn a_providers_call_with_malformed_arguments_does_not_reach_a_client() {
+    let shop = Shop::of_client().await;
+    shop.provider.reply_with(|_| "Two coins.".to_owned());
+    shop.provider.call_with(|asked| {
+        let is_sent_back = asked.user.contains("could not be read");
+        let arguments = if is_sent_back {
+            r#"{"item":"pie"}"#
+        } else {
+            r#"{"item":"p"#
+        };
+        vec![ToolCall {
+            id: "call1".to_owned(),
+            name: "sell".to_owned(),
+            arguments: arguments.to_owned(),
+            ..ToolCall::default()
+        }]
+    });
+    assert_eq!(shop.answer().await, sold());
 }
