@@ -56,7 +56,13 @@ struct GraphDocument {
     data: Option<usize>,
     /// The keys of the edges' weights. networkx writes one for each type of number.
     weights: HashSet<String>,
-    /// True inside the `data` element that holds the last edge's weight.
+    /// True if those keys are called `weight`. Keys called `value` count only otherwise.
+    has_weight_key: bool,
+    /// True inside the declaration of such a key.
+    is_in_weight_key: bool,
+    /// The weight of an edge that has none of its own, as it is written.
+    default_weight: String,
+    /// True inside the `data` element that holds the last edge's weight, or the element with the default.
     is_in_weight: bool,
     has_graph: bool,
     /// True if edges go both ways unless they say otherwise.
@@ -84,9 +90,8 @@ impl GraphDocument {
                 let rank = LABELS.iter().position(|one| *one == name.to_lowercase());
                 self.labels.extend(attribute(element, "id").zip(rank));
                 let is_of_edges = attribute(element, "for").as_deref() == Some("edge");
-                if is_of_edges && name.eq_ignore_ascii_case("weight") {
-                    self.weights.extend(attribute(element, "id"));
-                }
+                self.is_in_weight_key =
+                    is_of_edges && self.declare_weight(element, &name) && !is_empty;
             }
             "node" => {
                 let id = attribute(element, "id").ok_or("a node has no id")?;
@@ -96,7 +101,12 @@ impl GraphDocument {
                     self.node = Some((id, None));
                 }
             }
-            "edge" => self.edges.push(edge(element, self.is_mutual)?),
+            "default" => self.is_in_weight = self.is_in_weight_key && !is_empty,
+            "edge" => {
+                let mut edge = edge(element, self.is_mutual)?;
+                edge.weight = edge.weight.or_else(|| weight(&self.default_weight));
+                self.edges.push(edge);
+            }
             "data" if !is_empty => {
                 let key = attribute(element, "key");
                 self.is_in_weight = key.as_ref().is_some_and(|key| self.weights.contains(key));
@@ -107,10 +117,27 @@ impl GraphDocument {
         Ok(())
     }
 
+    /// Notes a key of edges with this name. Returns true if it holds their weights.
+    fn declare_weight(&mut self, key: &BytesStart<'_>, name: &str) -> bool {
+        match name.to_lowercase().as_str() {
+            "weight" if self.has_weight_key => {}
+            "weight" => {
+                self.has_weight_key = true;
+                self.weights.clear();
+                self.default_weight.clear();
+            }
+            "value" if !self.has_weight_key => {}
+            _ => return false,
+        }
+        self.weights.extend(attribute(key, "id"));
+        true
+    }
+
     /// Handles an end tag.
     fn end(&mut self, name: &str) {
         match name {
-            "data" => {
+            "key" => self.is_in_weight_key = false,
+            "data" | "default" => {
                 self.data = None;
                 self.is_in_weight = false;
             }
@@ -124,7 +151,9 @@ impl GraphDocument {
     }
 
     fn set_weight(&mut self, text: &str) {
-        if let Some(edge) = self.edges.last_mut() {
+        if self.is_in_weight_key {
+            text.trim().clone_into(&mut self.default_weight);
+        } else if let Some(edge) = self.edges.last_mut() {
             edge.weight = weight(text.trim());
         }
     }

@@ -72,6 +72,10 @@ fn a_weight_of_zero_is_no_tie() {
         "<gexf><graph defaultedgetype='directed'><node id='1'/><node id='2'/><node id='3'/>\
          <edge source='1' target='2'/><edge source='2' target='3' weight='0'/></graph></gexf>",
         graphml,
+        &graphml.replace("'weight'", "'value'"),
+        "<graphml><key id='w' for='edge' attr.name='weight'><default>0</default></key><graph>\
+         <node id='1'/><node id='2'/><node id='3'/><edge source='1' target='2'><data key='w'>2</data></edge>\
+         <edge source='2' target='3'/></graph></graphml>",
     ] {
         check(&[(text, "1>2", "a weight of 0 (1,")]);
         assert_eq!(parse(text).names.len(), 3, "{text}");
