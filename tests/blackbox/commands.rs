@@ -318,3 +318,17 @@ async fn a_world_that_always_talks_starts_by_itself_and_goes_on() {
     )
     .await;
 }
+
+#[tokio::test]
+async fn check_warns_of_the_aliases_that_the_servers_routes_hide() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    let world = r#"world = { name = "inn" }
+        characters = [{ name = "Odda" }, { name = "Bran" }]
+        trigger = { aliases = ["/me", "/v1/models", "/meet"] }"#;
+    std::fs::write(scratch.dir().join("inn.toml"), world).unwrap();
+
+    let checked = scratch.parlor(&["check", "inn.toml"]).await;
+    let printed = checked.err.clone() + &checked.well();
+    let is_named = ["'/me'", "'/v1/models'", "'/meet'"].map(|alias| printed.contains(alias));
+    assert_eq!(is_named, [true, true, false], "{printed}");
+}

@@ -27,7 +27,7 @@ use parking_lot::Mutex;
 use parlor_engine::settings::rooms::has_talks;
 use parlor_model::World;
 use std::collections::HashSet;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use tower::{ServiceExt, service_fn};
 use tower_http::catch_panic::CatchPanicLayer;
 use utoipa::openapi::OpenApi;
@@ -229,6 +229,17 @@ pub fn document(worlds: &[Arc<World>]) -> OpenApi {
     let aliases = worlds.iter().flat_map(|w| &w.trigger.aliases);
     openapi::complete(&mut document, aliases.collect());
     document
+}
+
+/// A warning for each of a world's aliases that lies among the server's own routes, which take precedence.
+pub fn alias_warnings(world: &World) -> impl Iterator<Item = String> {
+    static PATHS: LazyLock<Vec<String>> =
+        LazyLock::new(|| document(&[]).paths.paths.into_keys().collect());
+
+    let taken = world.trigger.aliases.iter().filter(|alias| {
+        alias.starts_with(v1::PATH_PREFIX) || alias.starts_with("/me/") || PATHS.contains(alias)
+    });
+    taken.map(|alias| format!("the alias '{alias}' is among the server's own paths, which take precedence: choose another"))
 }
 
 /// The fallback for unmatched routes: the worlds' aliases, and the web page if it is enabled.

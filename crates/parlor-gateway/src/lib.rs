@@ -54,7 +54,7 @@ mod ws;
 pub use api::bonds::{BondsEvery, BondsRequest, WorldBonds};
 pub use api::chat::endpoint::ChatEndpoint;
 pub use api::knows::{Knowledge, KnowledgeRequest, WitnessedLineShape};
-pub use app::{Gateway, characters_router, document};
+pub use app::{Gateway, alias_warnings, characters_router, document};
 pub use auth::{Admin, Auth, AuthService, Person};
 pub use axum::Router;
 pub use delivery::{GrpcCourier, serve_deliveries};

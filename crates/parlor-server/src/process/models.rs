@@ -300,6 +300,7 @@ pub fn warnings(world: &World) -> Vec<String> {
         .map(str::to_owned)
         .into_iter()
         .chain(world.remarks())
+        .chain(parlor_gateway::alias_warnings(world))
         .collect()
 }
 

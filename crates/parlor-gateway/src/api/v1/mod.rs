@@ -32,7 +32,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use serde_json::json;
 
-const PATH_PREFIX: &str = "/v1/";
+pub(crate) const PATH_PREFIX: &str = "/v1/";
 
 /// The routes, which have their own deadlines.
 pub(crate) fn router(app: AppState) -> Router {
