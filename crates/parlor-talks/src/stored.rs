@@ -141,7 +141,7 @@ impl Talks {
     }
 
     /// The rooms of which a person is a member, whether or not they still have a seat.
-    pub(crate) async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Room>> {
+    pub async fn rooms_ever_joined(&self, account: Uuid) -> PortResult<Vec<Room>> {
         let mut rooms = self.store.rooms_of(account, u32::MAX).await?;
         for id in self.store.rooms_without_seat(account).await? {
             rooms.extend(self.store.room(id).await?);

@@ -118,7 +118,7 @@ async fn a_line_that_was_removed_from_the_notebook_is_marked_and_can_be_restored
 async fn a_persona_is_taken_back_from_other_peoples_prompts() {
     let chat = start(Setting::Embedded, "").await;
     let api = &chat.api;
-    for way in ["edit", "persona", "account"] {
+    for way in ["edit", "persona", "account", "command"] {
         let ann = Guest::up(api, &format!("Ann{way}")).await;
         let bob = Guest::up(api, &format!("Bob{way}")).await;
         let vex = persona(api, &ann, "Vex", "A smuggler. I have lupus.").await;
@@ -148,6 +148,12 @@ async fn a_persona_is_taken_back_from_other_peoples_prompts() {
                 .ask(api, Method::DELETE, &path, Value::Null)
                 .await
                 .expect(204),
+            "command" => chat
+                .scratch
+                .parlor(&["account", "remove", &ann.0.username, "--yes"])
+                .await
+                .well()
+                .into(),
             _ => ann
                 .ask(api, Method::DELETE, "/me", Value::Null)
                 .await

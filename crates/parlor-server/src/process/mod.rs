@@ -16,6 +16,7 @@ mod leftovers;
 pub mod lifecycle;
 pub mod model_slot;
 pub mod models;
+pub mod offline_talks;
 pub mod one_role;
 pub mod opened_file;
 pub mod opening;

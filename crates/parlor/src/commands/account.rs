@@ -3,6 +3,7 @@
 mod relink;
 
 use super::store_reader::{self, StoreAccess};
+use crate::running_worlds::RunningWorlds;
 use anyhow::{Context, bail};
 use chrono::TimeDelta;
 use clap::Subcommand;
@@ -20,9 +21,10 @@ use parlor_ports::invitations;
 use parlor_ports::store::Store;
 use parlor_server::config::Config;
 use parlor_server::ids::random_id;
-use parlor_server::process::resolve;
+use parlor_server::process::{offline_talks, resolve};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Read};
+use std::sync::Arc;
 
 /// The maximum number of bytes that are read from standard input for a password.
 const PASSWORD_READ_MAX: u64 = 4 * PASSWORD_CHARS_MAX as u64 + 2;
@@ -109,7 +111,9 @@ pub(crate) async fn run(config: &Config, command: AccountCommand) -> anyhow::Res
         AccountCommand::Promote { username, undo } => promote(&*store, &username, undo).await,
         AccountCommand::Password { username } => password(&*store, &username).await,
         AccountCommand::Relink(args) => relink::run(config, &*store, args).await,
-        AccountCommand::Remove { username, .. } => remove(&*store, &*cache, &username).await,
+        AccountCommand::Remove { username, .. } => {
+            remove(config, &store.store, &*cache, &username).await
+        }
     };
 
     store.close().await;
@@ -246,12 +250,26 @@ async fn password(store: &dyn Store, username: &str) -> anyhow::Result<()> {
     ))
 }
 
-async fn remove(store: &dyn Store, cache: &dyn Cache, username: &str) -> anyhow::Result<()> {
-    let account = find(store, username).await?;
+async fn remove(
+    config: &Config,
+    store: &Arc<dyn Store>,
+    cache: &dyn Cache,
+    username: &str,
+) -> anyhow::Result<()> {
+    let account = find(&**store, username).await?;
+    let running = RunningWorlds::find(Some(&**store), None, SystemClock.now()).await;
+    let talks = offline_talks::for_deleting(
+        &config.settings,
+        store.clone(),
+        &running.loaded,
+        account.id.0,
+    )
+    .await?;
+
     let deleted_sessions = store.delete_sessions_of(account.id.0).await?;
     // An unavailable cache has already logged that, and its entries expire within the hour.
     let _ = cache.forget(&deleted_sessions).await;
-    store.delete_account(account.id).await?;
+    talks.delete_person(account.id.0).await?;
     say(&format!("removed: {}", account.username))
 }
 
