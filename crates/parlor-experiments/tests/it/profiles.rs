@@ -436,3 +436,10 @@ fn a_setting_is_refused_unless_some_condition_uses_it() {
     }
     with("degree = 1\n[sweep]\n\"follows.kind\" = [\"edges\", \"random\"]").unwrap();
 }
+
+#[test]
+fn a_duplicated_id_is_not_reported_as_missing() {
+    let people = b"id,name\nu1,ann\nu2,bo\nu3,cy\nu4,dee\nu5,ed\nu5,fay\n";
+    let told = loaded(people, "source,target\nu1,u2\nu3,u4\nu4,u5\n", BESIDE).unwrap_err();
+    assert!(told.contains("'u5' has more than one profile"), "{told}");
+}

@@ -10,6 +10,7 @@ use crate::network::cells::{is_digits, whole_number};
 use foldhash::HashMap;
 use parlor_model::text::{grouped, shorten};
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 /// Where the names in a network come from.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,6 +29,8 @@ pub(super) struct AccountNaming {
     pub(super) places: Vec<Option<u32>>,
     /// How many of the network's names match no account.
     pub(super) misses: usize,
+    /// The network's names that match several accounts. They count among the misses.
+    pub(super) ambiguous: BTreeSet<String>,
     /// `None` for the rows' positions.
     role: Option<ColumnRole>,
     /// True if the column is the one that the accounts are called by.
@@ -56,13 +59,25 @@ impl AccountNaming {
         };
         let by_name = index(|cell| Some(name_key(cell)));
         let by_number = LazyCell::new(|| index(number_key));
-        let place = |name: &&str| {
+        let look_up = |name: &str| {
             let exact = by_name.get(&name_key(name));
-            *exact.or_else(|| number_key(name).and_then(|key| by_number.get(&key)))?
+            exact
+                .or_else(|| number_key(name).and_then(|key| by_number.get(&key)))
+                .copied()
         };
 
-        let places: Vec<_> = wanted.iter().map(place).collect();
+        let mut places = Vec::with_capacity(wanted.len());
+        let mut ambiguous = BTreeSet::new();
+        for name in wanted {
+            let found = look_up(name);
+            if found == Some(None) {
+                ambiguous.insert((*name).to_owned());
+            }
+            places.push(found.flatten());
+        }
+
         Self {
+            ambiguous,
             misses: places.iter().filter(|place| place.is_none()).count(),
             places,
             role: None,
@@ -74,6 +89,15 @@ impl AccountNaming {
                 .iter()
                 .map(|it| number_key(it)?.parse().ok())
                 .collect(),
+        }
+    }
+
+    /// Says why a name of the network identifies no account.
+    pub(super) fn lack_of(&self, name: &str) -> &'static str {
+        if self.ambiguous.contains(name) {
+            "more than one profile"
+        } else {
+            "no profile"
         }
     }
 

@@ -106,7 +106,7 @@ impl Profiles {
         file: &str,
     ) -> Vec<LineFinding> {
         let finding = |(count, name): (usize, &String)| {
-            let message = format!("'{name}' has no profile in '{file}'");
+            let message = format!("'{name}' has {} in '{file}'", naming.lack_of(name));
             if count >= LOOKED_UP_MAX {
                 return LineFinding::new(usize::MAX, message, "");
             }
@@ -162,7 +162,11 @@ impl Profiles {
                 } else {
                     let is_looked_up = unknown_names.len() < LOOKED_UP_MAX;
                     let help = is_looked_up.then(|| self.remedy(name, &naming));
-                    let message = format!("'{}' follows '{name}', who has no profile", own.name);
+                    let message = format!(
+                        "'{}' follows '{name}', who has {}",
+                        own.name,
+                        naming.lack_of(name)
+                    );
                     unknown_names.push(LineFinding::new(
                         own.line,
                         message,
