@@ -96,6 +96,12 @@ pub(super) fn print_notes(file: &Path, study: &Study) {
     for note in &study.notes {
         eprintln!("note: {note}");
     }
+    if parlor_os::is_forbidden_on_windows(study.name.as_str()) {
+        eprintln!(
+            "note: Windows allows no directory called '{}': rename the experiment, or run it there with --out",
+            study.name
+        );
+    }
     for graph in graphs(study) {
         for note in graph.notes.iter().chain(&graph.spelling_note) {
             eprintln!("note: {}: in its graph {note}", file.display());
