@@ -95,6 +95,7 @@ mod teaching;
 mod top;
 mod traces;
 mod upgrade;
+mod uploads;
 mod visitors;
 mod webhooks;
 mod with_model;
