@@ -133,6 +133,7 @@ fn check_page(headers: &HeaderMap, allowed_hosts: &[String]) -> Result<(), Probl
     }
     Err(Problem::forbidden(
         "cross_site",
-        "only this server's own pages may operate it: call from there or from outside a browser",
+        "only this server's own pages may operate it: call from there or from outside a browser, and let \
+         a proxy pass on the header 'Host' with its port",
     ))
 }
