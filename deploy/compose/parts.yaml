@@ -6,6 +6,8 @@ services:
     env_file:
       - path: ../../.env
         required: false
+      - path: .env
+        required: false
       - role.env
     environment:
       PARLOR_STORE: postgres://parlor@postgres:5432/parlor
