@@ -88,6 +88,7 @@ mod scene;
 mod service;
 mod shapes;
 mod slips;
+mod starting;
 mod stored;
 mod story;
 mod talks;
