@@ -3,7 +3,7 @@
 pub mod bundle;
 pub(crate) mod confinement;
 pub mod drafting;
-pub(crate) mod footprint;
+pub mod footprint;
 pub(crate) mod located;
 pub mod own;
 pub mod packing;

@@ -31,7 +31,7 @@ const REPLAY_FACTOR: usize = 8;
 const REMEDY: &str = "run the world from a file on the server's machine";
 
 /// Refuses TOML that has far more structure than a world file of its length needs.
-pub(crate) fn check_toml(text: &str) -> anyhow::Result<()> {
+pub fn check_toml(text: &str) -> anyhow::Result<()> {
     let source = toml_parser::Source::new(text);
     let weight_max = 100_000 + text.len() / 6;
     let mut weight = 0;
@@ -73,7 +73,7 @@ pub(crate) fn check_toml(text: &str) -> anyhow::Result<()> {
 
 /// Refuses a world whose cards and files would take too much memory. It reads one of them at a time. The world's text
 /// must have passed [`check_toml`].
-pub(crate) fn check_bundle(bundle: &WorldBundle) -> anyhow::Result<()> {
+pub fn check_bundle(bundle: &WorldBundle) -> anyhow::Result<()> {
     let mut total = 0;
     let mut add = |bytes: usize, name: &str| {
         total += bytes;

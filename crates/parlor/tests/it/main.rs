@@ -9,6 +9,7 @@ mod dialect;
 mod edges;
 mod experiment;
 mod feeds;
+mod hostile;
 mod replay;
 mod server;
 mod time_lapse;
