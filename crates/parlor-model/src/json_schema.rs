@@ -10,6 +10,9 @@ use serde_json::{Map, Number, Value};
 use std::cmp::Ordering;
 use std::collections::{HashMap, HashSet};
 
+/// The search in a list or a table stops after this many violations.
+pub const VIOLATIONS_MAX: usize = 5_000;
+
 /// Keywords that describe a value without constraining it.
 const ANNOTATIONS: [&str; 7] = [
     "$id",
@@ -85,7 +88,7 @@ impl<'s> Validator<'s> {
         Ok(validator)
     }
 
-    /// Every way in which `value` violates the schema.
+    /// The ways in which `value` violates the schema. If there are [`VIOLATIONS_MAX`] or more, some may be missing.
     pub fn violations<'a>(&'a self, value: &'a Value) -> Vec<Violation<'a>> {
         self.against(self.root, value, &ValuePath::Root)
     }
@@ -168,12 +171,15 @@ impl<'s> Validator<'s> {
                 .map_or_else(Vec::new, |schema| self.against(schema, value, at)),
             ("items", Value::Array(items)) => (items.iter().enumerate())
                 .flat_map(|(index, item)| self.against(given, item, &ValuePath::Index(at, index)))
+                .take(VIOLATIONS_MAX)
                 .collect(),
             ("properties", Value::Object(members)) => (members.iter())
                 .flat_map(|(key, value)| member(&given[key], key, value))
+                .take(VIOLATIONS_MAX)
                 .collect(),
             ("additionalProperties", Value::Object(members)) => additional(rule, members)
                 .flat_map(|(key, value)| member(given, key, value))
+                .take(VIOLATIONS_MAX)
                 .collect(),
             _ => Vec::new(),
         }
@@ -199,6 +205,7 @@ impl<'s> Validator<'s> {
                 let unknown = additional(rule, members);
                 return unknown
                     .map(|(key, _)| ViolationDetail::Unknown(key))
+                    .take(VIOLATIONS_MAX)
                     .collect();
             }
             ("anyOf", _) if alternatives().all(|found| !found.is_empty()) => {

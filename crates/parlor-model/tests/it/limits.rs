@@ -107,7 +107,10 @@ fn a_file_full_of_mistakes_lists_the_first_thousand_and_counts_the_rest() {
     let problems = problems(&format!("[world]\nname = \"crowd\"\n{hum}{cast}"));
     assert!(begun.elapsed() < PATIENCE, "took {:?}", begun.elapsed());
     assert_eq!(problems.len(), 1001);
-    assert_eq!(problems[1000].message, "99000 more problems are not listed");
+    assert_eq!(
+        problems[1000].message,
+        "thousands more problems are not listed"
+    );
 }
 
 #[test]

@@ -16,12 +16,12 @@ pub(crate) struct PointedProblem {
 /// The tables of a text as JSON; `None` if it is not valid TOML.
 pub(crate) fn document_of(text: &str) -> Option<Value> {
     let file = LocatedFile::read(text, &json!({}));
-    file.is_good().then(|| file.json().clone())
+    file.is_good().then(|| file.into_json())
 }
 
 /// As much of a text's tables as can be read.
 pub(crate) fn readable_part(text: &str) -> Value {
-    LocatedFile::read(text, &json!({})).json().clone()
+    LocatedFile::read(text, &json!({})).into_json()
 }
 
 /// Gives problems their lines and columns in `text`, which is valid TOML.

@@ -239,6 +239,7 @@ pub(crate) fn adopt(
         ));
     }
 
+    drop(document);
     world.change(&changes)?;
     Ok(world)
 }

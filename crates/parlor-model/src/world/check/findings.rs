@@ -37,6 +37,8 @@ pub(super) struct Findings {
     /// Each with its byte offset into the source.
     list: Vec<(usize, Diagnosis)>,
     unlisted: usize,
+    /// True if the search for problems has stopped early, so that their number is unknown.
+    is_incomplete: bool,
 }
 
 impl Findings {
@@ -53,6 +55,10 @@ impl Findings {
     /// Adds a problem whose remedy needs no search.
     pub(super) fn add_with_help(&mut self, at: usize, message: impl Into<String>, help: &str) {
         self.add(at, || Diagnosis::new(message, help.to_owned()));
+    }
+
+    pub(super) fn note_incomplete(&mut self) {
+        self.is_incomplete = true;
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -88,7 +94,11 @@ impl Findings {
         self.list.sort_by_key(|(at, _)| *at);
         if self.unlisted > 0 {
             let last = self.list.last().map_or(0, |(at, _)| *at);
-            let message = format!("{} more problems are not listed", self.unlisted);
+            let message = if self.is_incomplete {
+                "thousands more problems are not listed".to_owned()
+            } else {
+                format!("{} more problems are not listed", self.unlisted)
+            };
             let rest = Diagnosis::new(message, "fix these first".to_owned());
             self.list.push((last, rest));
         }

@@ -42,6 +42,10 @@ impl<'s> LocatedFile<'s> {
         &self.json
     }
 
+    pub fn into_json(self) -> Value {
+        self.json
+    }
+
     pub fn is_good(&self) -> bool {
         self.findings.is_empty()
     }

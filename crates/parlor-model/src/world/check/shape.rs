@@ -3,7 +3,7 @@
 use super::document::{Document, unescape};
 use super::findings::{Diagnosis, Findings};
 use super::words::{entries_of, label, no_choice, plain, table, wrong_type};
-use crate::json_schema::{Validator, Violation, ViolationDetail, escape, items};
+use crate::json_schema::{VIOLATIONS_MAX, Validator, Violation, ViolationDetail, escape, items};
 use crate::spelling::{shorten, suggest};
 use serde_json::Value;
 
@@ -44,7 +44,8 @@ pub(super) fn check(
     };
 
     let mut invalid = Vec::new();
-    for violation in &validator.violations(json) {
+    let violations = validator.violations(json);
+    for violation in &violations {
         let difference = Difference {
             document,
             violation,
@@ -53,7 +54,13 @@ pub(super) fn check(
         invalid.extend(difference.invalid());
     }
 
-    for pointer in invalid {
+    // The search has stopped early, so no part is known to be valid.
+    if violations.len() >= VIOLATIONS_MAX {
+        findings.note_incomplete();
+        return remove_value(json, "");
+    }
+    // Removing a key shifts those after it.
+    for pointer in invalid.into_iter().rev() {
         remove_value(json, &pointer);
     }
 }

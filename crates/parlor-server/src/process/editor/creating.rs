@@ -154,8 +154,8 @@ impl EditorState {
     ) -> EditorResult<(Slug, StartedWorld)> {
         let bundle = unpack(&bytes)?;
         drop(bytes);
-        let document = located::readable_part(&bundle.text);
-        let own_name = document["world"]["name"].as_str().unwrap_or(DEFAULT_TITLE);
+        let own_name = located::readable_part(&bundle.text)["world"]["name"].clone();
+        let own_name = own_name.as_str().unwrap_or(DEFAULT_TITLE);
 
         let is_renamed = |chosen: &Slug| name.is_none() && chosen.as_str() != own_name;
         let name = self.free_name(name, own_name)?;
@@ -169,8 +169,8 @@ impl EditorState {
 
         let WorldBundle { text, files, .. } = &started.bundle;
         let exists = |path: &str| files.contains_key(path);
-        let document = located::document_of(text).unwrap_or_default();
-        let violations = Confinement::new(&name, true, &exists).violations(&document);
+        let violations = Confinement::new(&name, true, &exists)
+            .violations(&located::document_of(text).unwrap_or_default());
         if !violations.is_empty() {
             return Err(invalid(
                 text,
