@@ -175,6 +175,18 @@ async fn wasteful_worlds_are_refused_before_they_are_loaded() {
             422,
             "keys, values",
         ),
+        (
+            WORLD,
+            format!("{INN}#{}", "\u{1}".repeat(2_000_000)).into(),
+            422,
+            "not TOML",
+        ),
+        (
+            WORLD,
+            format!("{INN}x = \"{}\"", "\\q".repeat(900_000)).into(),
+            422,
+            "not TOML",
+        ),
         (WORLD, long_key.into(), 422, "shorten that key"),
         (
             WORLD,

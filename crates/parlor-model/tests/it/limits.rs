@@ -96,7 +96,7 @@ fn one_character_too_many_is_refused() {
 }
 
 #[test]
-fn a_file_full_of_mistakes_lists_the_first_thousand_and_counts_the_rest() {
+fn a_file_full_of_mistakes_lists_the_first_thousand_and_says_that_there_are_more() {
     let cast: String = (0..50_000)
         .map(|n| format!("[[characters]]\nname=\"N{n}\"\ndialect=\"hu\"\nx=1\n"))
         .collect();

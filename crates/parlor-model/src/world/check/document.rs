@@ -6,7 +6,8 @@ use serde_json::{Map, Number, Value};
 use toml::Spanned;
 use toml::de::{DeInteger, DeTable, DeValue};
 use toml_parser::decoder::Encoding;
-use toml_parser::parser::{EventReceiver, parse_document};
+use toml_parser::lexer::Token;
+use toml_parser::parser::{Event, EventKind, EventReceiver, parse_document};
 use toml_parser::{ErrorSink, ParseError, Source, Span};
 
 /// The maximum size of a world file, in bytes. It is enough for the largest cast.
@@ -190,6 +191,7 @@ fn is_parseable(source: &str, findings: &mut Findings) -> bool {
         return false;
     }
 
+    check_contents(source, &tokens, &mut errors);
     if !errors.more {
         return true;
     }
@@ -200,6 +202,19 @@ fn is_parseable(source: &str, findings: &mut Findings) -> bool {
         findings.add(span.start, || syntax(error.description(), source.get(span)));
     }
     false
+}
+
+/// Reports the mistakes inside keys, values and comments. A single string can have one in every byte.
+fn check_contents(source: &str, tokens: &[Token], errors: &mut FirstErrors) {
+    let source = Source::new(source);
+    let mut decode = |event: Event| match (event.kind(), source.get(event)) {
+        (EventKind::SimpleKey, Some(raw)) => raw.decode_key(&mut (), errors),
+        (EventKind::Scalar, Some(raw)) => _ = raw.decode_scalar(&mut (), errors),
+        (EventKind::Comment, Some(raw)) => raw.decode_comment(errors),
+        (EventKind::Newline, Some(raw)) => raw.decode_newline(errors),
+        _ => {}
+    };
+    parse_document(tokens, &mut decode, &mut ());
 }
 
 /// Keeps the first errors.

@@ -270,7 +270,8 @@ fn unpack(bytes: &[u8]) -> EditorResult<WorldBundle> {
         .map(|decoded| decoded.text.into_owned());
     let text = text.filter(|text| !text.contains('\0')).unwrap_or_default();
     check_size(&text)?;
-    if located::readable_part(&text).get("world").is_none() {
+    // A text with very many mistakes has no readable part, and the check explains them.
+    if !text.contains("[world]") && located::readable_part(&text).get("world").is_none() {
         return Err(EditorError::Unusable(format!(
             "{UNUSABLE}: it is neither a packed world (.world.zip) nor a world file (.toml) with a [world] table"
         )));
