@@ -249,7 +249,7 @@ impl EditorState {
 
 fn taken(name: &Slug) -> EditorError {
     EditorError::Refused(format!(
-        "this server has or had a world '{name}': choose another name"
+        "this server has or had a world '{name}': choose another name, or open that world if it is only closed"
     ))
 }
 
