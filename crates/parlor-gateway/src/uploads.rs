@@ -99,7 +99,8 @@ struct UploadPermits {
 /// An upload's turn to be parsed and stored. Keep it for as long as anything that was made from the file is in memory.
 #[derive(Clone)]
 pub(crate) struct UploadTurn {
-    _turn: Arc<SemaphorePermit<'static>>,
+    /// `None` while the upload [stands aside](Self::stand_aside).
+    turn: Option<Arc<SemaphorePermit<'static>>>,
     permits: Arc<UploadPermits>,
     bytes: usize,
 }
@@ -127,13 +128,8 @@ pub(crate) async fn receive_upload(
     let body = memory.receive(request.into_body(), limit).await?;
 
     let active = share.active.clone().acquire_owned().await;
-    let turns = if body.bytes <= SMALL_BYTES_MAX {
-        &SMALL_TURNS
-    } else {
-        &LARGE_TURNS
-    };
     let turn = UploadTurn {
-        _turn: Arc::new(turns.acquire().await.expect(NEVER_CLOSED)),
+        turn: None,
         permits: Arc::new(UploadPermits {
             _share: share,
             _of_share: [arriving, active].map(|permit| permit.expect(NEVER_CLOSED)),
@@ -141,10 +137,31 @@ pub(crate) async fn receive_upload(
         }),
         bytes: body.bytes,
     };
-    Ok((turn, body.blocks.concat()))
+    Ok((turn.resume().await, body.blocks.concat()))
 }
 
 impl UploadTurn {
+    /// Lets others have the turn during long work, if the `held_bytes` that the upload keeps meanwhile are at most twice
+    /// its body, which stays counted.
+    pub(crate) fn stand_aside(&mut self, held_bytes: usize) {
+        if held_bytes <= 2 * self.bytes {
+            self.turn = None;
+        }
+    }
+
+    /// Waits for a turn, unless the upload has one.
+    pub(crate) async fn resume(mut self) -> Self {
+        if self.turn.is_none() {
+            let turns = if self.bytes <= SMALL_BYTES_MAX {
+                &SMALL_TURNS
+            } else {
+                &LARGE_TURNS
+            };
+            self.turn = Some(Arc::new(turns.acquire().await.expect(NEVER_CLOSED)));
+        }
+        self
+    }
+
     /// Runs work that can't be cancelled. It keeps the turn even if the client hangs up, which could otherwise start any
     /// number of readers.
     pub(crate) async fn run<T: Send + 'static>(

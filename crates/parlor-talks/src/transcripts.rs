@@ -64,12 +64,16 @@ impl Talks {
 
     /// Stores a transcript as a new chat with this partner, whole or not at all. Nothing answers its lines. If the
     /// owner has a persona with the name of the transcript's person, the chat gets that persona.
+    ///
+    /// Checking the lines takes most of the time, and storing them most of the memory. `admission` is awaited between the
+    /// two, and its result is kept until the chat is stored.
     pub async fn import_chat(
         &self,
         owner: &Visitor,
         partner: ChatPartner,
         transcript: ChatTranscript,
         now: DateTime<Utc>,
+        admission: impl Future,
     ) -> TalkResult<Session> {
         let personas = self.store.personas(owner.account).await?;
         let persona = personas.iter().find(|one| one.name == transcript.person);
@@ -118,6 +122,8 @@ impl Talks {
                 ..setup.options
             },
         };
+
+        let _admitted = admission.await;
         let is_stored = self.store.import_session(session.clone(), lines).await?;
         Ok(is_stored.then_some(session).ok_or(ChatError::NoAccount)?)
     }

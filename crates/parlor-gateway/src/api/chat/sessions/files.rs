@@ -16,6 +16,7 @@ use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, TranscriptFile, 
 use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::transcript::TranscriptLine;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -125,7 +126,7 @@ pub(crate) async fn import_session(
         .partner(&owner, query.world.as_deref(), &query.character)
         .await?;
 
-    let (turn, bytes) = receive_upload(request, &person, CHAT_LIMIT).await?;
+    let (mut turn, bytes) = receive_upload(request, &person, CHAT_LIMIT).await?;
     let ReadTranscript { chat, mut notes } = turn
         .parse(move || read_transcript(&bytes))
         .await?
@@ -147,10 +148,16 @@ pub(crate) async fn import_session(
     }
 
     let in_file = chat.person.clone();
+    turn.stand_aside(chat.lines.iter().map(memory_of).sum());
+    let admission = turn.clone().resume();
     let service = talks.clone();
     let importer = owner.clone();
     let session = turn
-        .run(async move { service.import_chat(&importer, partner, chat, now).await })
+        .run(async move {
+            service
+                .import_chat(&importer, partner, chat, now, admission)
+                .await
+        })
         .await??;
 
     let here = session.person_name(owner.name.as_deref());
@@ -166,4 +173,9 @@ pub(crate) async fn import_session(
         StatusCode::CREATED,
         Json(ImportedSession { session, notes }),
     ))
+}
+
+/// The memory that a line takes, in bytes.
+fn memory_of(line: &TranscriptLine) -> usize {
+    size_of::<TranscriptLine>() + size_of_val(line.versions.as_slice()) + line.bytes()
 }
