@@ -8,11 +8,12 @@ use futures::StreamExt;
 use parlor_model::text::byte_size;
 use std::time::Duration;
 use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::time::{Instant, timeout_at};
 
 /// Bodies are held in blocks of this size. The first block is not counted, so a short request never waits.
 pub(crate) const BLOCK_BYTES: usize = 64 << 10;
-/// Anybody can send a body that is not an upload, so it can't hold the shared memory for longer than this.
-const PLAIN_BODY_TIME_MAX: Duration = Duration::from_secs(120);
+/// While the memory is used up, a body that holds some of it must fill each block within this time.
+const BLOCK_TIME_MAX: Duration = Duration::from_secs(10);
 
 /// The memory for all bodies that are not uploads. Like the memory itself, it belongs to the process.
 static PLAIN_BODIES: BodyMemory = BodyMemory::new(32 << 20);
@@ -80,7 +81,19 @@ impl BodyMemory {
         let mut received = ReceivedBody::default();
         let mut block = Vec::new();
         let mut stream = body.into_data_stream();
-        while let Some(chunk) = stream.next().await {
+        let mut due = Instant::now() + BLOCK_TIME_MAX;
+        loop {
+            let chunk = match timeout_at(due, stream.next()).await {
+                Ok(Some(chunk)) => chunk,
+                Ok(None) => break,
+                Err(_) if self.is_used_up() && !received.permits.is_empty() => {
+                    return Err(too_slow());
+                }
+                Err(_) => {
+                    due += BLOCK_TIME_MAX;
+                    continue;
+                }
+            };
             let mut chunk = chunk.map_err(|_| {
                 Problem::malformed("broken_body", "the body ended before it was complete")
             })?;
@@ -92,11 +105,16 @@ impl BodyMemory {
                 received.blocks.push(block);
                 self.reserve_block(&mut received).await;
                 block = Vec::with_capacity(BLOCK_BYTES);
+                due = Instant::now() + BLOCK_TIME_MAX;
             }
             block.extend_from_slice(&chunk);
         }
         received.blocks.push(block);
         Ok(received)
+    }
+
+    fn is_used_up(&self) -> bool {
+        self.bytes.available_permits() < BLOCK_BYTES && self.overdraft.available_permits() == 0
     }
 
     async fn reserve_block(&'static self, body: &mut ReceivedBody) {
@@ -116,6 +134,15 @@ impl BodyMemory {
     }
 }
 
+fn too_slow() -> Problem {
+    Problem::unavailable(format!(
+        "the server is busy with uploads, and less than {} of this request arrived in {} seconds: check the connection, \
+         or send it again later",
+        byte_size(BLOCK_BYTES),
+        BLOCK_TIME_MAX.as_secs()
+    ))
+}
+
 /// Reads a body that is not an upload, failing if it is too large.
 pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<u8>, Problem> {
     let limit = BodyLimit {
@@ -123,15 +150,7 @@ pub(crate) async fn read_body(request: Request, bytes_max: usize) -> Result<Vec<
         bytes_max,
         remedy: "send less text in one request",
     };
-    let receiving = PLAIN_BODIES.receive(request.into_body(), limit);
-    let received = tokio::time::timeout(PLAIN_BODY_TIME_MAX, receiving)
-        .await
-        .map_err(|_| {
-            let seconds = PLAIN_BODY_TIME_MAX.as_secs();
-            Problem::unavailable(format!(
-                "the request has not arrived within {seconds} seconds: send it again"
-            ))
-        })?;
+    let received = PLAIN_BODIES.receive(request.into_body(), limit).await;
     Ok(received?.blocks.concat())
 }
 
@@ -176,5 +195,24 @@ mod tests {
         assert!(receive(BLOCK_BYTES + 1).now_or_never().is_none());
         drop(holder);
         assert!(receive(BLOCK_BYTES + 1).now_or_never().is_some());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_trickling_body_is_ended_only_if_the_memory_is_used_up() {
+        static MEMORY: BodyMemory = BodyMemory::new(2 * BLOCK_BYTES);
+        for (blocks, arrives) in [(1, true), (3, false)] {
+            let sizes = stream::iter([blocks * BLOCK_BYTES, 1, 1, 1, 1, 1]);
+            let trickle = sizes.then(|bytes| async move {
+                tokio::time::sleep(Duration::from_secs(4)).await;
+                Ok::<_, std::io::Error>(vec![0; bytes])
+            });
+            assert_eq!(
+                MEMORY
+                    .receive(Body::from_stream(trickle), LIMIT)
+                    .await
+                    .is_ok(),
+                arrives
+            );
+        }
     }
 }
