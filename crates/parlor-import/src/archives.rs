@@ -8,9 +8,10 @@ const RECORD_SIGNATURE: &[u8] = b"PK\x01\x02";
 /// Signature of the record in which a large zip declares the size of its directory.
 const ZIP64_END_SIGNATURE: &[u8] = b"PK\x06\x06";
 
-/// How many bytes an upload of this size may unpack to. Prose shrinks to a third, and a picture hardly at all.
+/// How many bytes an upload of this size may unpack to. Prose shrinks to a third, but an indented lorebook with
+/// short entries to a thirtieth.
 pub fn unpacked_upload_bytes_max(upload_bytes: usize) -> usize {
-    (2 << 20) + 8 * upload_bytes
+    (2 << 20) + 40 * upload_bytes
 }
 
 /// True if a zip has, or claims to have, more than `max` files. Ask before opening it, which reads the whole directory
