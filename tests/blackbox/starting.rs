@@ -254,6 +254,9 @@ async fn a_store_from_when_the_schema_in_the_url_was_ignored_is_still_used() {
         "{checked:?}"
     );
     checked.well();
+    parlor(&dir, &named, "backup a.backup").await.well();
+    let refused = parlor(&dir, &named, "restore a.backup --replace").await;
+    assert!(refused.err.contains("to replace that store"), "{refused:?}");
 
     let mut connection = PgConnection::connect(&database.url).await.unwrap();
     sqlx::raw_sql("CREATE SCHEMA chats")

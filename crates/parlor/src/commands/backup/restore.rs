@@ -14,6 +14,7 @@ use parlor_ports::store::StoreAdmin;
 use parlor_server::config::{Settings, redact};
 use parlor_server::data_dir;
 use parlor_server::process::resolve;
+use parlor_store_postgres::without_schema;
 use parlor_store_sqlite::{
     Location, PostgresRows, check_file, checkpoint, is_in_use, migrate_file,
 };
@@ -132,6 +133,14 @@ async fn into_postgres(settings: &Settings, file: &Path, args: &RestoreArgs) -> 
     let dir = &settings.data_dir;
     data_dir::make(dir)?;
     let store = postgres::connect(&settings.store).await?;
+    if let (_, Some(named)) = without_schema(&settings.store) {
+        ensure!(
+            store.schema().is_some(),
+            "the URL names the schema '{named}', but this database's store is in its default schema: to replace that \
+             store, remove 'schema' from the URL; for a copy, restore into another database"
+        );
+    }
+
     let existing = store.own_objects().await.context(
         "this program can't tell which of the database's tables are Parlor's: restore into an empty database",
     )?;
