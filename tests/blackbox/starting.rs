@@ -172,6 +172,9 @@ async fn a_role_with_another_routing_starts_only_when_the_others_have_stopped() 
         "{refused:?}"
     );
 
+    let doctor = scratch.parlor(&["doctor", "--url", &api.base]).await;
+    assert!(doctor.out.contains("FAIL routing"), "{doctor:?}");
+
     gateway.terminate().await;
     scratch.role("relay", &[]).await;
 }
@@ -269,4 +272,24 @@ async fn a_store_from_when_the_schema_in_the_url_was_ignored_is_still_used() {
             .out
             .contains("pending")
     );
+}
+
+#[tokio::test]
+async fn doctor_says_what_it_could_not_find_out() {
+    let scratch = Scratch::new(Setting::Embedded).await;
+    // The port is bound, so that nothing else can answer there, but refuses connections.
+    let socket = tokio::net::TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let closed = socket.local_addr().unwrap();
+
+    let [url, store, bus] =
+        ["--url=http", "--store=postgres", "--bus=amqp"].map(|flag| format!("{flag}://{closed}"));
+    let report = scratch.parlor(&["doctor", &url, &store, &bus]).await.out;
+    for line in [
+        "FAIL worlds     couldn't find out",
+        "FAIL store",
+        "FAIL bus",
+    ] {
+        assert!(report.contains(line), "{report}");
+    }
 }

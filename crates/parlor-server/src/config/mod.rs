@@ -531,7 +531,7 @@ impl Settings {
         })
     }
 
-    pub(crate) fn has_broker(&self) -> bool {
+    pub fn has_broker(&self) -> bool {
         self.bus != "embedded"
     }
 

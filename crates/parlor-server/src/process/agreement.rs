@@ -39,7 +39,8 @@ pub(super) async fn check_routing(
     }
 }
 
-fn refusal(role: &RoleRecord, world: &World) -> Option<String> {
+/// Why a process with this version of a world can't join this role, if it can't.
+pub fn refusal(role: &RoleRecord, world: &World) -> Option<String> {
     let theirs = role.report.routings.get(&world.name)?;
     let differences: Vec<_> = world
         .routing

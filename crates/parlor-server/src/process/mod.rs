@@ -1,7 +1,7 @@
 //! How a server process is put together, started and stopped.
 
 mod admission;
-mod agreement;
+pub mod agreement;
 pub mod all_roles;
 pub mod auth;
 pub mod catalogue;

@@ -86,7 +86,7 @@ impl Finding {
         Self::bad(
             check,
             format!("couldn't find out {question}: {why}"),
-            "run this again when the store and the bus answer",
+            "check the store and the bus, and run this again",
         )
     }
 
@@ -156,11 +156,13 @@ pub(crate) async fn run(
                 }
             }
         }
-        Err(error) => findings.push(Finding::bad(
+        Err(error) => {
+            findings.push(Finding::bad(
             "store",
             format!("{error:#}"),
-            "start the database, or check --store (the user, the password, the database's name)",
-        )),
+            "start the database, or check --store (the user, the password, the database's name)"));
+            findings.extend(broker_alone(config).await);
+        }
     }
 
     let roles = usable_store.as_ref().map(|(_, roles)| roles);
@@ -177,6 +179,7 @@ pub(crate) async fn run(
         && (roles.up().next().is_some() || !may_hide_roles)
     {
         for world in &worlds {
+            findings.extend(roles::routing(roles, world).filter(|_| config.settings.has_broker()));
             findings.push(roles::finding(roles, world, &config.settings));
         }
     }
@@ -199,9 +202,15 @@ async fn worlds_to_examine(
         found = RunningWorlds::stored(store).await;
     }
     if found.is_empty() {
-        let why = store.map_or("couldn't find out which run", |_| "none runs");
-        let detail = format!("{why}, so {DEFAULT_WORLD} is examined; --world names another");
-        findings.push(Finding::good("worlds", detail));
+        let instead = format!("so {DEFAULT_WORLD} is examined; --world names another");
+        findings.push(match store {
+            Some(_) => Finding::good("worlds", format!("none runs, {instead}")),
+            None => Finding::undecided(
+                "worlds",
+                "which run",
+                format!("the store can't be opened, {instead}"),
+            ),
+        });
         return or_default(Vec::new());
     }
 
@@ -336,6 +345,32 @@ async fn words(store: &dyn Store) -> Finding {
     )
 }
 
+/// Checks the broker, if there is one, when the store can't be opened.
+async fn broker_alone(config: &Config) -> Option<Finding> {
+    if !config.settings.has_broker() {
+        return None;
+    }
+    Some(
+        match resolve::broker(&config.settings.bus, Arc::new(SystemClock)).await {
+            Ok(bus) => {
+                bus.close().await;
+                Finding::good(
+                    "bus",
+                    format!(
+                        "{} answers; its inboxes are not examined without the store",
+                        bus.capabilities().name
+                    ),
+                )
+            }
+            Err(error) => Finding::bad(
+                "bus",
+                format!("{error:#}"),
+                "start the broker, or check --bus",
+            ),
+        },
+    )
+}
+
 async fn bus_findings(
     config: &Config,
     store: &Arc<dyn Store>,
@@ -353,6 +388,18 @@ async fn bus_findings(
     if !bus.capabilities().shared {
         let detail = "embedded: it lives in the server's process, see gateway";
         let mut findings = vec![Finding::good("bus", detail)];
+        if !store
+            .pending_migrations()
+            .await
+            .is_ok_and(|pending| pending.is_empty())
+        {
+            findings.push(Finding::undecided(
+                "letters",
+                "whether there are dead letters",
+                "the store can't be used",
+            ));
+            return findings;
+        }
         for world in worlds {
             findings.push(dead_letters(&*bus, world).await);
         }

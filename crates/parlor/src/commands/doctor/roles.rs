@@ -9,6 +9,7 @@ use parlor_model::{Origin, World, container};
 use parlor_ports::presence::{Presence, RoleRecord, RoleStatus};
 use parlor_ports::store::Store;
 use parlor_server::config::Settings;
+use parlor_server::process::agreement;
 
 /// The name of the role of a server that runs everything in one process.
 const ALL: &str = "all";
@@ -45,6 +46,18 @@ impl RunningRoles {
             None => "stopped, or never started".to_owned(),
         }
     }
+}
+
+/// Reports a problem if the running roles have another routing than the world's file has now.
+pub(super) fn routing(known: &RunningRoles, world: &World) -> Option<Finding> {
+    let refusal = known
+        .up()
+        .find_map(|role| agreement::refusal(role, world))?;
+    Some(Finding::bad(
+        "routing",
+        refusal,
+        "resolve this first: no role can start, and the inboxes above are not those in use",
+    ))
 }
 
 /// Checks the roles that a world needs in order to answer, and those to which the gateway is configured to forward
