@@ -33,7 +33,7 @@
 </script>
 
 <label class="button small" aria-busy={isBusy}>
-  <input class="hidden-text" type="file" {accept} {multiple} onchange={choose} />{label}{isBusy ? ' …' : ''}
+  <input class="hidden-text" type="file" {accept} {multiple} onchange={choose} />{label}{isBusy ? ': uploading …' : ''}
 </label>
 {#if failures.length > 0}<p class="editor-failure" role="alert">{failures.join('\n')}</p>{/if}
 
