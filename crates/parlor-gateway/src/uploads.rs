@@ -1,7 +1,7 @@
 //! Shares a process's memory among the files that people upload.
 //!
 //! An upload first arrives, within its sender's share. Only then does it wait for a turn to be parsed, so a slow
-//! connection keeps no turn from anybody. Small and large files have separate memory and turns.
+//! connection keeps no turn from anybody. Small and large files have separate memory.
 
 use crate::auth::Person;
 use crate::bodies::{BLOCK_BYTES, BodyLimit, BodyMemory};
@@ -33,7 +33,8 @@ const NEVER_CLOSED: &str = "the semaphores are never closed";
 
 static SMALL_FILES: BodyMemory = BodyMemory::new(32 << 20);
 static LARGE_FILES: BodyMemory = BodyMemory::new(64 << 20);
-static SMALL_TURNS: Semaphore = Semaphore::const_new(2);
+static TURNS: Semaphore = Semaphore::const_new(2);
+/// How many of those turns large files may have.
 static LARGE_TURNS: Semaphore = Semaphore::const_new(1);
 /// The bytes by which the responses that are being sent may exceed their requests.
 static RESPONSES: Semaphore = Semaphore::const_new(RESPONSES_BYTES_MAX);
@@ -100,7 +101,7 @@ struct UploadPermits {
 #[derive(Clone)]
 pub(crate) struct UploadTurn {
     /// `None` while the upload [stands aside](Self::stand_aside).
-    turn: Option<Arc<SemaphorePermit<'static>>>,
+    turn: Option<Arc<[SemaphorePermit<'static>]>>,
     permits: Arc<UploadPermits>,
     bytes: usize,
 }
@@ -152,12 +153,12 @@ impl UploadTurn {
     /// Waits for a turn, unless the upload has one.
     pub(crate) async fn resume(mut self) -> Self {
         if self.turn.is_none() {
-            let turns = if self.bytes <= SMALL_BYTES_MAX {
-                &SMALL_TURNS
-            } else {
-                &LARGE_TURNS
-            };
-            self.turn = Some(Arc::new(turns.acquire().await.expect(NEVER_CLOSED)));
+            let mut permits = Vec::new();
+            if self.bytes > SMALL_BYTES_MAX {
+                permits.push(LARGE_TURNS.acquire().await.expect(NEVER_CLOSED));
+            }
+            permits.push(TURNS.acquire().await.expect(NEVER_CLOSED));
+            self.turn = Some(permits.into());
         }
         self
     }
