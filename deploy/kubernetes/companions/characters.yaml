@@ -54,7 +54,7 @@ spec:
               cpu: 100m
               memory: 96Mi
             limits:
-              memory: 256Mi
+              memory: 512Mi
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
