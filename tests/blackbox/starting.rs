@@ -45,6 +45,7 @@ async fn forward(
 ) -> std::io::Result<()> {
     let mut request = vec![0; 1 << 16];
     let mut answer = vec![0; 1 << 16];
+
     loop {
         tokio::select! {
             read = client.read(&mut request) => {
@@ -55,6 +56,7 @@ async fn forward(
                 }
                 broker.write_all(request).await?;
             }
+
             read = broker.read(&mut answer) => {
                 let answer = &mut answer[..read?];
                 if answer.is_empty() {

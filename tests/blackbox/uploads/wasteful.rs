@@ -93,6 +93,7 @@ async fn cards_and_lorebooks_take_memory_in_proportion_to_their_size() {
         r#"{{"entries":{}}}"#,
         list(r#"{"key":1,"content":1}"#, 20_000)
     );
+
     assert_in_proportion(vec![
         (
             CARD,
@@ -133,6 +134,7 @@ async fn chats_and_json_bodies_take_memory_in_proportion_to_their_size() {
     let macros = json!({ "name": "🦉".repeat(100), "mes": "Hi", "swipes": vec!["{{char}}".repeat(30_000); 19] });
     let values = |key: &str| format!(r#"{{"{key}":{}}}"#, list("[0]", 250_000)).into_bytes();
     let story = json!({ "text": "A. ".repeat(340_000) });
+
     assert_in_proportion(vec![
         (CHAT, chat("{}", 11_000_000), 400, "20,000 messages"),
         (CHAT, chat(r#"{"mes":"a"}"#, 20_001), 400, "20,000 messages"),
@@ -168,6 +170,7 @@ async fn wasteful_worlds_are_refused_before_they_are_loaded() {
     let rules = format!(r#"{{"origin":{}}}"#, list(r#""a""#, MIB));
     let long_key = format!("{INN}{} = {}", "k".repeat(MIB), list("0", 10_000));
     let long_name = json!({ "from": "cards", "cards": "\u{7f}".repeat(8 * MIB) });
+
     assert_in_proportion(vec![
         (
             WORLD,
