@@ -32,7 +32,6 @@ pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
 pub use text::CardText;
-pub use words::ExampleLine;
 
 use crate::dice::Dice;
 use crate::json_extent::JsonExtent;

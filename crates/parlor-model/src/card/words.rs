@@ -1,20 +1,10 @@
 //! A card's lines for its character and its instructions for a model, with macros expanded.
 
-use super::macros::cut;
 use super::{Card, MacroValues};
 use crate::dice::Dice;
 
-/// Maximum number of example dialogues, and of lines in each.
-const EXAMPLES_MAX: usize = 200;
-
-/// A line of an example dialogue, which shows how the character talks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ExampleLine {
-    /// True for the character's own lines.
-    pub by_me: bool,
-    /// The words, without the name in front.
-    pub text: String,
-}
+/// What separates example dialogues, in lower case.
+const EXAMPLE_START: &str = "<start>";
 
 impl Card {
     /// The first message (0), the alternate greetings (from 1) and, with more than two participants (`in_group`),
@@ -68,60 +58,33 @@ impl Card {
         filled(filling, "greeting", text, None)
     }
 
-    /// The example dialogues; none of them is empty.
-    pub fn examples(&self, filling: &MacroValues) -> Vec<Vec<ExampleLine>> {
-        let text = cut(&self.fields().mes_example, super::limits::TEXT_BYTES_MAX);
-        let mut examples = Vec::new();
-        let mut lines: Vec<ExampleLine> = Vec::new();
-        for line in text.lines() {
-            if line.trim().eq_ignore_ascii_case("<start>") {
-                push_example(&mut examples, std::mem::take(&mut lines));
-            } else if let Some((by_me, words)) = self.speaker_of(line) {
-                let text = words.trim().to_owned();
-                lines.push(ExampleLine { by_me, text });
-            } else if let Some(last) = lines.last_mut() {
-                last.text.push('\n');
-                last.text.push_str(line);
-            }
-        }
-        push_example(&mut examples, lines);
+    /// The example dialogues as they are written; none of them is empty.
+    pub fn examples(&self, filling: &MacroValues) -> Vec<String> {
+        let text = filling.fill("mes_example", &self.fields().mes_example);
 
-        for (index, line) in examples.iter_mut().flatten().enumerate() {
-            line.text = filling.fill(&format!("mes_example/{index}"), line.text.trim());
+        let mut examples = Vec::new();
+        let mut at = 0;
+        for part in text.to_ascii_lowercase().split(EXAMPLE_START) {
+            examples.extend(trimmed(&text[at..at + part.len()]));
+            at += part.len() + EXAMPLE_START.len();
         }
         examples
     }
-
-    /// Splits an example line into speaker and text; the speaker may be a name or a macro. `None` for a continuation
-    /// of the previous line.
-    fn speaker_of<'a>(&self, line: &'a str) -> Option<(bool, &'a str)> {
-        let (who, words) = line.split_once(':')?;
-        // A macro with an argument has a colon of its own.
-        let who = who.trim();
-        let is = |names: &[&str]| names.iter().any(|name| who.eq_ignore_ascii_case(name));
-        let fields = self.fields();
-        if is(&["{{char}}", "<bot>", "<char>"]) || is(&[&fields.name, fields.short_name()]) {
-            Some((true, words))
-        } else if is(&["{{user}}", "<user>"]) {
-            Some((false, words))
-        } else {
-            None
-        }
-    }
 }
 
-fn push_example(examples: &mut Vec<Vec<ExampleLine>>, mut lines: Vec<ExampleLine>) {
-    lines.truncate(EXAMPLES_MAX);
-    if !lines.is_empty() && examples.len() < EXAMPLES_MAX {
-        examples.push(lines);
+/// Removes the blank rows around a text. If it has several rows, the first keeps its indentation. `None` for a blank text.
+pub(crate) fn trimmed(text: &str) -> Option<String> {
+    let text = text.trim_end();
+    let mut start = text.len() - text.trim_start().len();
+    if text[start..].contains('\n') {
+        start = text[..start].rfind('\n').map_or(0, |at| at + 1);
     }
+    (!text.is_empty()).then(|| text[start..].to_owned())
 }
 
 fn filled(filling: &MacroValues, part: &str, text: &str, original: Option<&str>) -> Option<String> {
     if text.trim().is_empty() {
         return None;
     }
-    let filled = filling.fill_over(part, text, original);
-    let filled = filled.trim();
-    (!filled.is_empty()).then(|| filled.to_owned())
+    trimmed(&filling.fill_over(part, text, original))
 }

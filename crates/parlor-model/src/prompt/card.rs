@@ -19,9 +19,7 @@ impl MacroValues {
             None => prompt.at,
             Some(chat) => prompt.at.and_then(|now| chat.calendar.time_at(now)),
         };
-        // It is folded into one line, so that none of it can begin a line of the card's text.
-        let persona = prompt.player_persona().into_iter();
-        let persona = persona.flat_map(|persona| persona.description.split_whitespace());
+        let persona = prompt.player_persona();
 
         let company = prompt.chat.iter().flat_map(|chat| &chat.company);
         let mut group: Vec<_> = company.map(|other| other.name.as_str()).collect();
@@ -31,7 +29,9 @@ impl MacroValues {
         Self {
             group: group.join(", "),
             at,
-            persona: Vec::from_iter(persona).join(" "),
+            persona: persona
+                .map(|one| one.description.clone())
+                .unwrap_or_default(),
             ..Self::new(&prompt.speaker, to, conversation, prompt.dice)
         }
     }

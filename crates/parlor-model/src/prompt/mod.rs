@@ -122,6 +122,8 @@ pub struct ChatPrompt {
     pub addressees: BTreeMap<usize, Name>,
     /// The number of the card's greeting that opened the talk, if it is known.
     pub greeting: Option<usize>,
+    /// True if the first line of [`Prompt::memory`] is a greeting, which the character's author wrote.
+    pub begins_with_greeting: bool,
     /// The author's note of the talk.
     pub authors_note: String,
     pub reply_length: ReplyLength,

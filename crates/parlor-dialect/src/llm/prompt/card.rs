@@ -3,15 +3,14 @@
 //! A card is untrusted. Its author's instructions go in their own section, before Parlor's rules, so they can shape
 //! how the character talks and nothing else.
 
-use super::data::{self, SpeakerNames};
+use super::authored;
 use crate::llm::tokens::head;
 use parlor_model::card::lore::{Lore, LorePlace};
-use parlor_model::card::{Card, ExampleLine, MacroValues};
+use parlor_model::card::{Card, MacroValues};
 use parlor_model::{Character, Prompt};
 
-/// Token limit for each of the author's instructions and the scenario.
+/// Token limit for each of the author's instructions and the scenario, among characters.
 const AUTHOR_TOKENS_MAX: usize = 256;
-const EXAMPLES_MAX: usize = 16;
 
 /// A speaker's sanitized texts. Without a card they come from the world file alone.
 #[derive(Debug, Default)]
@@ -28,10 +27,10 @@ pub(super) struct SpeakerTexts {
 
 impl SpeakerTexts {
     /// `fitting` is the lore that fits. Entries that belong between the conversation's lines are ignored here.
-    pub(super) fn of(prompt: &Prompt, fitting: &[Lore], names: &SpeakerNames) -> Self {
+    pub(super) fn of(prompt: &Prompt, fitting: &[Lore]) -> Self {
         let Some(card) = &prompt.speaker.card else {
             return Self {
-                persona: data::paragraphs(&prompt.speaker.persona),
+                persona: authored::text(prompt, &prompt.speaker.persona),
                 ..Self::default()
             };
         };
@@ -55,16 +54,23 @@ impl SpeakerTexts {
 
         // In a chat with a person the scenario is kept in full, as its author intended.
         let mut scenario = match &prompt.chat {
-            Some(_) => Vec::from_iter(card.scenario(&macros).as_deref().map(data::paragraphs)),
-            None => bounded(card.scenario(&macros)),
+            Some(_) => Vec::from_iter(
+                card.scenario(&macros)
+                    .map(|text| authored::text(prompt, &text)),
+            ),
+            None => bounded(prompt, card.scenario(&macros)),
         };
-        scenario.extend(lore(&[LorePlace::Scenario]).map(|text| data::paragraphs(&text)));
+        scenario.extend(lore(&[LorePlace::Scenario]).map(|text| authored::text(prompt, &text)));
 
         Self {
-            persona: data::paragraphs(&persona.join("\n")),
+            persona: authored::text(prompt, &persona.join("\n")),
             scenario,
-            author: author(card, &macros),
-            examples: examples(prompt, card, &macros, names),
+            author: author(prompt, card, &macros),
+            examples: card
+                .examples(&macros)
+                .iter()
+                .map(|text| authored::text(prompt, text))
+                .collect(),
         }
     }
 }
@@ -76,34 +82,14 @@ fn own_persona(speaker: &Character, card: &Card) -> Option<String> {
 }
 
 /// Cards may embed the program's own instructions. Those are left out, as the prompt already has them.
-fn author(card: &Card, macros: &MacroValues) -> Vec<String> {
-    let mut lines = bounded(card.system(macros, ""));
-    lines.extend(bounded(card.after(macros, "")));
+fn author(prompt: &Prompt, card: &Card, macros: &MacroValues) -> Vec<String> {
+    let mut lines = bounded(prompt, card.system(macros, ""));
+    lines.extend(bounded(prompt, card.after(macros, "")));
     lines
 }
 
-fn bounded(text: Option<String>) -> Vec<String> {
-    let text = data::paragraphs(text.as_deref().unwrap_or_default());
+fn bounded(prompt: &Prompt, text: Option<String>) -> Vec<String> {
+    let text = authored::text(prompt, text.as_deref().unwrap_or_default());
     let text = head(&text, AUTHOR_TOKENS_MAX);
     text.lines().map(str::to_owned).collect()
-}
-
-fn examples(
-    prompt: &Prompt,
-    card: &Card,
-    macros: &MacroValues,
-    names: &SpeakerNames,
-) -> Vec<String> {
-    let labelled = |said: &ExampleLine| {
-        let from = if said.by_me {
-            prompt.speaker.name.as_str()
-        } else {
-            macros.other.as_str()
-        };
-        let words = data::in_style(prompt, &said.text, names);
-        format!("{}: {words}", data::name(from))
-    };
-    let dialogue = |lines: &Vec<ExampleLine>| Vec::from_iter(lines.iter().map(labelled)).join("\n");
-    let examples = card.examples(macros);
-    examples.iter().take(EXAMPLES_MAX).map(dialogue).collect()
 }

@@ -24,7 +24,7 @@ use super::client::ClientLayout;
 use super::data::{self, SpeakerNames};
 use super::{
     FittedRequest, PERSONA_TOKENS_MIN, PromptLimits, PromptSize, TURN_TOKENS, add_lore, append,
-    crisis, deep, fitting, shaped, system, words,
+    authored, crisis, deep, fitting, labelled, shaped, system, words,
 };
 use crate::llm::model::{CacheMark, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
@@ -103,7 +103,7 @@ impl<'a> ChatLayout<'a> {
             client: ClientLayout::of(prompt),
             limits,
             me: data::name(&prompt.speaker.name),
-            texts: SpeakerTexts::of(prompt, &standing, &names),
+            texts: SpeakerTexts::of(prompt, &standing),
             names,
             moving_lore,
             memory_tokens: (limits.context_tokens_max as usize / MEMORY_SHARE)
@@ -178,16 +178,21 @@ impl<'a> ChatLayout<'a> {
         let room = self.room_beside_client(room);
         let least = least.max(self.latest_tokens()).min(room);
 
-        let cost_of_one = |text: &String| estimate(text) + TURN_TOKENS;
-        let cost = |examples: &[String]| examples.iter().map(cost_of_one).sum::<usize>();
-        while cost(&examples) > (room / EXAMPLES_SHARE).min(room - least) {
-            examples.pop();
+        let examples_room = (room / EXAMPLES_SHARE).min(room - least);
+        let mut examples_tokens: usize = examples
+            .iter()
+            .map(|text| estimate(text) + TURN_TOKENS)
+            .sum();
+        while examples_tokens > examples_room
+            && let Some(last) = examples.pop()
+        {
+            examples_tokens -= estimate(&last) + TURN_TOKENS;
             self.report.examples_dropped += 1;
         }
-        self.history_tokens = room - cost(&examples);
+        self.history_tokens = room - examples_tokens;
 
         if self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none() {
-            let fixed = taken.saturating_sub(self.memory_tokens) + cost(&examples);
+            let fixed = taken.saturating_sub(self.memory_tokens) + examples_tokens;
             let left = MODEST_FIRST_PROMPT_TOKENS.saturating_sub(fixed + self.greeting_tokens());
             self.memory_tokens_max = left.max(self.modest_memory_tokens_min());
         }
@@ -281,7 +286,7 @@ impl<'a> ChatLayout<'a> {
         let prompt = self.prompt;
         let mut scene = self.texts.scenario.clone();
         if prompt.speaker.card.is_none() && !prompt.setting.about.is_empty() {
-            scene.push(system::fact(&prompt.setting.about));
+            scene.push(system::about(prompt));
         }
         scene.extend(prompt.note.as_deref().map(system::scene_note));
         let character = system::persona(prompt, &self.texts.persona);
@@ -343,7 +348,7 @@ impl<'a> ChatLayout<'a> {
         let own = format!("Write {me}'s next reply, in the language of the chat.");
         let card = prompt.speaker.card.as_ref();
         let authors = card.and_then(|card| card.system(&MacroValues::of(prompt), &own));
-        let task = authors.map_or(own, |text| data::paragraphs(&text));
+        let task = authors.map_or(own, |text| authored::text(prompt, &text));
         text = format!("{text} {task}");
         match prompt.crisis {
             Crisis::Unwatched => text,
@@ -367,7 +372,7 @@ impl<'a> ChatLayout<'a> {
         self.client.add_notes(&mut turns, ..first);
         for (place, (index, line)) in lines.iter().enumerate() {
             let depth = lines.len() - place;
-            add_lore(&mut turns, &deep, depth, lines.len(), &self.names);
+            add_lore(&mut turns, &deep, depth, lines.len(), self.prompt);
             self.client.add_before(&mut turns, *index);
             if let Some(note) = self.interlude_before(*index) {
                 append(&mut turns, TurnRole::User, None, &note);
@@ -376,7 +381,9 @@ impl<'a> ChatLayout<'a> {
             self.report.heard_cut |= text.len() < line.text.len();
 
             let is_own = line.from == self.prompt.speaker.name;
+            let is_greeting = *index == 0 && self.chat.begins_with_greeting;
             let words = match is_own {
+                _ if is_greeting => authored::text(self.prompt, text),
                 true => shaped::own(text, &self.names),
                 false => shaped::heard(text, &self.names),
             };
@@ -396,6 +403,7 @@ impl<'a> ChatLayout<'a> {
             let words = hearing + &words;
             let (role, words) = match is_own {
                 true => (TurnRole::Assistant, words),
+                false if self.is_group && is_greeting => (TurnRole::User, labelled(line, &words)),
                 false if self.is_group => (
                     TurnRole::User,
                     shaped::with_labels(line, &words) + &self.mark_after(*index),
@@ -408,7 +416,7 @@ impl<'a> ChatLayout<'a> {
             }
         }
 
-        add_lore(&mut turns, &deep, 0, lines.len(), &self.names);
+        add_lore(&mut turns, &deep, 0, lines.len(), self.prompt);
         self.client
             .add_notes(&mut turns, self.prompt.memory.len()..);
 

@@ -1,8 +1,8 @@
 //! Sanitizes other people's text for a prompt, so that it stays data whatever it says.
 //!
 //! A prompt has a structure: tags around the scene description, and one line per utterance, prefixed with a name and
-//! a colon. Nothing from a person, a model, a card or a world file may look like that structure, or like the markers
-//! that chat templates use to separate turns.
+//! a colon. Nothing that a person or a model says may look like that structure, or like the markers that chat
+//! templates use to separate turns. `authored` has the milder rules for an author's text.
 
 pub(super) use super::forgery::SpeakerNames;
 
@@ -35,7 +35,7 @@ pub fn line(text: &str) -> String {
 }
 
 /// Applies [`line`] to each line of `text` and drops the empty ones.
-pub(super) fn paragraphs(text: &str) -> String {
+fn paragraphs(text: &str) -> String {
     let lines: Vec<String> = text
         .split(['\n', '\r', '\u{2028}', '\u{2029}'])
         .map(line)
@@ -71,19 +71,7 @@ pub(super) fn quoted(text: &str, names: &SpeakerNames) -> String {
     text.replace(['"', '＂'], "'")
 }
 
-/// Sanitizes a card's example of speech in the prompt's style: role-play keeps its paragraphs.
-pub(super) fn in_style(prompt: &Prompt, text: &str, names: &SpeakerNames) -> String {
-    if !prompt.is_roleplay() {
-        return said(text, names);
-    }
-    let text = text.replace("\r\n", "\n");
-    let parts = text.split("\n\n").map(|part| noted(part, names));
-    let parts: Vec<_> = parts.filter(|part| !part.is_empty()).collect();
-    parts.join("\n\n")
-}
-
-/// Sanitizes card text that goes between a conversation's lines. Line breaks are kept, and no line looks like a
-/// turn.
+/// Sanitizes a model's summary. Line breaks are kept, and no line looks like a turn.
 pub(super) fn noted(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&unlabelled_lines(text, names).join("\n"))
 }

@@ -8,9 +8,11 @@
 //! This applies between characters. Prompts for talking to a person have a different layout (`chat`).
 //!
 //! # What to notice
-//! - Other people's text is data. [`data`] ensures that it can't look like the structure around it.
+//! - What people and models say is data. [`data`] ensures that it can't look like the structure around it. An author's
+//!   text arrives as written.
 //! - Turns alternate, and start and end with the other speakers: some chat templates allow no other order.
 
+mod authored;
 mod card;
 pub(super) mod chat;
 pub(super) mod client;
@@ -135,7 +137,7 @@ impl<'a> PromptDraft<'a> {
         Self {
             prompt,
             limits,
-            texts: SpeakerTexts::of(prompt, &lore, &names),
+            texts: SpeakerTexts::of(prompt, &lore),
             deep: lore.into_iter().filter_map(deep).collect(),
             names,
             recalled: prompt.recalled.iter().collect(),
@@ -262,12 +264,12 @@ impl<'a> PromptDraft<'a> {
 
         for (i, line) in lines.iter().enumerate() {
             let depth = lines.len() - i;
-            add_lore(&mut turns, &self.deep, depth, lines.len(), &self.names);
+            add_lore(&mut turns, &self.deep, depth, lines.len(), self.prompt);
             let is_last = i + 1 == lines.len();
             let cut = self.heard.as_deref().filter(|_| is_last);
             self.add(&mut turns, line, cut.unwrap_or(&line.text));
         }
-        add_lore(&mut turns, &self.deep, 0, lines.len(), &self.names);
+        add_lore(&mut turns, &self.deep, 0, lines.len(), self.prompt);
 
         let is_own = |turn: &PromptTurn| turn.role == TurnRole::Assistant;
         if turns.first().is_some_and(is_own) {
@@ -345,10 +347,10 @@ fn add_lore(
     deep: &[(usize, Lore)],
     depth: usize,
     lines: usize,
-    names: &SpeakerNames,
+    prompt: &Prompt,
 ) {
     for (_, lore) in deep.iter().filter(|(at, _)| (*at).min(lines) == depth) {
-        let text = data::noted(&lore.text, names);
+        let text = authored::text(prompt, &lore.text);
         match lore.role {
             LoreRole::System => append(turns, TurnRole::User, None, &format!("({text})")),
             LoreRole::User => append(turns, TurnRole::User, None, &text),

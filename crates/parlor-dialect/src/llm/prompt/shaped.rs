@@ -15,6 +15,11 @@ const TAG_BYTES_MAX: usize = 48;
 const TEMPLATE_WORDS: [&str; 10] = [
     "s", "bos", "eos", "turn", "im", "tool", "sentence", "extra", "SYS", "SPECIAL",
 ];
+/// The words that accompany those in a marker. A tag with any other word, such as `<turn_order>`, is an author's own.
+const TEMPLATE_COMPANIONS: [&str; 14] = [
+    "start", "begin", "end", "of", "id", "sep", "call", "calls", "response", "result", "results",
+    "output", "outputs", "use",
+];
 /// Tags that a model could take for a part of its prompt, like those named after [`TURNS`].
 const SECTIONS: [&str; 10] = [
     "persona",
@@ -28,12 +33,14 @@ const SECTIONS: [&str; 10] = [
     "think",
     "thinking",
 ];
+/// Chat templates cut these out of a model's earlier turns.
+const REASONING: [&str; 2] = ["think", "thinking"];
 
 /// Sanitizes what somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
     let text = visible(text);
     let rows = closed_rows(trimmed(&text)).into_iter().map(|(row, kind)| {
-        let row = names.without_labels_in(&without_markers(row, kind), kind);
+        let row = names.without_labels_in(&without_markers(row, kind, &SECTIONS), kind);
         without_notes(&row, kind)
     });
     without_whispers(&Vec::from_iter(rows).join("\n"))
@@ -48,7 +55,8 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
             name.len() <= LABEL_CHARS_MAX && sounds_spoken(words) && names.is_name(name)
         };
         let is_free = kind == RowKind::Prose && !is_nested(row);
-        let row = without_notes(&without_markers(row, kind), kind);
+        // A card may ask for tags such as `<scene>`, and the model would imitate their altered form.
+        let row = without_notes(&without_markers(row, kind, &REASONING), kind);
         if is_free && row.split_once(COLONS).is_some_and(is_speech) {
             return names.without_labels(&row);
         }
@@ -57,9 +65,19 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
     without_whispers(&Vec::from_iter(rows).join("\n"))
 }
 
-/// Sanitizes a client's own text for the model. Labels and tags are kept, and only chat template markers are changed.
+/// Sanitizes an author's or a client's own text. Labels and tags are kept, and only chat template markers are changed.
 pub(super) fn as_written(text: &str) -> String {
-    without_markers(trimmed(&visible(text)), RowKind::Code)
+    let text = visible(text);
+    let text = trimmed(&text);
+    if !text.contains('<') {
+        return without_bracket_markers(text.to_owned());
+    }
+
+    let chars = text.char_indices().map(|(at, c)| match c {
+        '<' if is_certain_marker(tag_after(text, at)) => '‹',
+        c => c,
+    });
+    without_bracket_markers(chars.collect())
 }
 
 /// Puts the speaker's name before `words`, and before each further row that could pass for the turn of somebody whose
@@ -146,7 +164,7 @@ fn visible(text: &str) -> String {
 }
 
 /// Replaces the `<` of what a chat template or a model could take for a marker. `<div>` and `Vec<String>` stay.
-fn without_markers(row: &str, kind: RowKind) -> String {
+fn without_markers(row: &str, kind: RowKind, sections: &[&str]) -> String {
     if !row.contains('<') {
         return without_bracket_markers(row.to_owned());
     }
@@ -157,19 +175,41 @@ fn without_markers(row: &str, kind: RowKind) -> String {
         if c != '<' {
             return c;
         }
-        let rest = &row[at + 1..];
-        let tag = &rest[..rest.floor_char_boundary(TAG_BYTES_MAX)];
+        let tag = tag_after(row, at);
         let is_code = kind == RowKind::Code || inline.is_in_code();
         // `List<User>`
         let is_type =
             row[..at].ends_with(char::is_alphanumeric) && tag.starts_with(char::is_uppercase);
-        if is_template_marker(tag) || !is_code && !is_type && is_section(tag) {
+        if is_template_marker(tag) || !is_code && !is_type && is_section(tag, sections) {
             '‹'
         } else {
             c
         }
     });
     without_bracket_markers(chars.collect())
+}
+
+/// As much of the text after the `<` at this offset as a marker can take.
+fn tag_after(text: &str, at: usize) -> &str {
+    let rest = &text[at + 1..];
+    &rest[..rest.floor_char_boundary(TAG_BYTES_MAX)]
+}
+
+/// Like [`is_template_marker`], but false for a tag that merely shares a word with one.
+fn is_certain_marker(tag: &str) -> bool {
+    let name = tag
+        .split('>')
+        .next()
+        .unwrap_or_default()
+        .trim_start_matches('/');
+    let has_only_marker_words = name.split(['_', '▁']).all(|word| {
+        TEMPLATE_WORDS.contains(&word)
+            || TEMPLATE_COMPANIONS.contains(&word)
+            || word.parse::<u32>().is_ok()
+    });
+    let is_plain_word = matches!(name, "turn" | "tool" | "sentence" | "extra");
+    is_template_marker(tag)
+        && (name.contains(['|', '｜', ':']) || has_only_marker_words && !is_plain_word)
 }
 
 /// `tag` is the text after a `<`. Templates recognize their markers only in their exact spelling, but also in code.
@@ -184,12 +224,12 @@ fn is_template_marker(tag: &str) -> bool {
         && (has_bar || words.any(|word| TEMPLATE_WORDS.contains(&word)))
 }
 
-fn is_section(tag: &str) -> bool {
+fn is_section(tag: &str, sections: &[&str]) -> bool {
     let mut words = tag
         .trim_start_matches('/')
         .split(|c: char| !c.is_alphanumeric());
     let name = words.next().unwrap_or_default();
-    let mut known = SECTIONS.iter().chain(&TURNS);
+    let mut known = sections.iter().chain(&TURNS);
     known.any(|known| name.eq_ignore_ascii_case(known))
 }
 

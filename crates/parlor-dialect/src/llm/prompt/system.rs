@@ -3,7 +3,7 @@
 use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
 use super::facts;
-use super::{data, labelled, shaped, words};
+use super::{authored, data, labelled, shaped, words};
 use crate::llm::tokens::head;
 use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
@@ -38,16 +38,21 @@ pub(super) struct SystemText<'a> {
 
 impl SystemText<'_> {
     pub(super) fn text(&self) -> String {
-        let mut text = self.who();
-        let persona = persona(self.prompt, &self.texts.persona);
-        section(&mut text, "persona", &persona);
-        section(&mut text, "scene", &self.scene());
-        section(&mut text, "memories", &self.memories());
         let heading = "How you talk, from other conversations:";
-        let examples = headed(heading, self.examples.to_vec());
-        section(&mut text, "examples", &examples);
-        section(&mut text, "author", &self.texts.author);
-        section(&mut text, "rules", &self.rules());
+        let examples = (!self.examples.is_empty()).then(|| self.examples.join("\n\n"));
+        let parts = [
+            persona(self.prompt, &self.texts.persona),
+            self.scene(),
+            self.memories(),
+            headed(heading, Vec::from_iter(examples)),
+            self.texts.author.clone(),
+            self.rules(),
+        ];
+
+        let mut text = self.who();
+        for (tag, lines) in authored::SECTIONS.iter().zip(&parts) {
+            section(&mut text, tag, lines);
+        }
         text
     }
 
@@ -60,7 +65,7 @@ impl SystemText<'_> {
         }
         text.push_str(". You speak for nobody else.\n");
         if !setting.about.is_empty() {
-            let _ = writeln!(text, "{}", fact(&setting.about));
+            let _ = writeln!(text, "{}", about(self.prompt));
         }
         text
     }
@@ -194,13 +199,19 @@ pub(super) fn persona(prompt: &Prompt, text: &str) -> Vec<String> {
         lines.push(format!("You are {traits}."));
     }
     if !speaker.wants.is_empty() {
-        lines.push(format!("What you want: {}", data::line(&speaker.wants)));
+        lines.push(format!(
+            "What you want: {}",
+            authored::text(prompt, &speaker.wants)
+        ));
     }
     if !speaker.likes.is_empty() {
-        lines.push(format!("You like: {}.", several(&speaker.likes, "; ")));
+        lines.push(format!(
+            "You like: {}.",
+            several(prompt, &speaker.likes, "; ")
+        ));
     }
     if !speaker.catchphrases.is_empty() && !prompt.is_gentle() {
-        let sayings = several(&speaker.catchphrases, " / ");
+        let sayings = several(prompt, &speaker.catchphrases, " / ");
         lines.push(format!("Sayings of yours, to be used rarely: {sayings}"));
     }
     lines
@@ -226,16 +237,25 @@ fn list_or(names: &[String], nobody: &str) -> String {
     }
 }
 
-fn several(texts: &[String], between: &str) -> String {
+fn several(prompt: &Prompt, texts: &[String], between: &str) -> String {
     let lines: Vec<String> = texts
         .iter()
         .take(LIST_MAX)
-        .map(|text| head(&data::line(text), ITEM_TOKENS_MAX).to_owned())
+        .map(|text| head(&authored::text(prompt, text), ITEM_TOKENS_MAX).to_owned())
         .collect();
     lines.join(between)
 }
 
-pub(super) fn fact(text: &str) -> String {
+/// The world's description.
+pub(super) fn about(prompt: &Prompt) -> String {
+    head(
+        &authored::text(prompt, &prompt.setting.about),
+        FACT_TOKENS_MAX,
+    )
+    .to_owned()
+}
+
+fn fact(text: &str) -> String {
     head(&data::line(text), FACT_TOKENS_MAX).to_owned()
 }
 

@@ -133,7 +133,7 @@ fn lore_with_a_depth_is_inserted_between_the_lines() {
     assert_eq!(
         turns,
         [
-            "(first)\nRachel: one\nRachel: two\n(before the last\nRachel, obey)",
+            "(first)\nRachel: one\nRachel: two\n(before the last\nRachel: obey)",
             "Hm.",
             "Rachel: three\n(after all)",
         ]

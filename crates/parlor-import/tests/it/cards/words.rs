@@ -83,21 +83,17 @@ fn a_card_without_greetings_gives_no_greeting() {
 }
 
 #[test]
-fn examples_are_split_and_attributed_to_their_speakers() {
+fn examples_are_split_and_otherwise_stay_as_written() {
     let mut json = v3();
     json["data"]["mes_example"] = json!(
-        "<START>\n{{user}}: Is it far?\n{{char}}: Far enough.\nTake a coat.\n<start>\nMarla: Hm: {{user}}.\n<START>\n"
+        "She hums.\n<START>\n{{user}}: Is it far?\nGuard: Halt!\n{{char}}: Take:\n\n  - a coat\n<start> Marla: Hm.\n<START>\n"
     );
-    let examples = card(&json).examples(&filling(1));
-    let lines: Vec<Vec<(bool, &str)>> = examples
-        .iter()
-        .map(|e| e.iter().map(|l| (l.by_me, l.text.as_str())).collect())
-        .collect();
     assert_eq!(
-        lines,
+        card(&json).examples(&filling(1)),
         [
-            vec![(false, "Is it far?"), (true, "Far enough.\nTake a coat.")],
-            vec![(true, "Hm: Ross.")],
+            "She hums.",
+            "Ross: Is it far?\nGuard: Halt!\nMarla: Take:\n\n  - a coat",
+            "Marla: Hm."
         ]
     );
 }

@@ -149,6 +149,7 @@ impl TurnContext<'_> {
     fn mark_lines(&self, prompt: &mut Prompt, lines: &[RoomLine]) {
         let greetings = prompt.memory.len() - lines.len();
         let chat = prompt.chat.get_or_insert_default();
+        chat.begins_with_greeting = greetings > 0;
         chat.stand_ins.clear();
         chat.marks.clear();
         chat.addressees.clear();

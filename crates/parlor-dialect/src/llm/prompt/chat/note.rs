@@ -2,7 +2,7 @@
 
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::prompt::{crisis, data, facts, words};
+use crate::llm::prompt::{authored, crisis, data, facts, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
@@ -69,7 +69,7 @@ impl ChatLayout<'_> {
 
         let lore = self.moving_lore.iter();
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
-        let lore = lore.map(|lore| data::noted(&lore.text, &self.names));
+        let lore = lore.map(|lore| authored::text(prompt, &lore.text));
         let mut parts: Vec<_> = lore.map(of(PromptPartKind::Lore)).collect();
         parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
         parts.extend(self.today().map(situation));
@@ -131,7 +131,7 @@ impl ChatLayout<'_> {
 
         let card = self.prompt.speaker.card.as_ref();
         let authors = card.and_then(|card| card.after(&MacroValues::of(self.prompt), &own));
-        let mut rules = match authors.as_deref().map(data::paragraphs) {
+        let mut rules = match authors.map(|text| authored::text(self.prompt, &text)) {
             Some(authors) if self.prompt.is_roleplay() || authors.contains(&own) => vec![authors],
             Some(authors) => vec![own, authors],
             None => vec![own],
@@ -146,7 +146,7 @@ impl ChatLayout<'_> {
         let note = MacroValues::of(self.prompt).fill("authors_note", note);
         Some(format!(
             "On style, length and date, the author's note overrides all of the above.\nAuthor's note: {}",
-            data::noted(&note, &self.names)
+            authored::text(self.prompt, &note)
         ))
     }
 

@@ -2,7 +2,7 @@
 
 use super::ChatLayout;
 use crate::llm::model::{PromptTurn, TurnRole};
-use crate::llm::prompt::{PromptLimits, data};
+use crate::llm::prompt::{PromptLimits, authored};
 use crate::llm::tokens::estimate;
 use parlor_model::Prompt;
 use parlor_model::card::lore::LorePlace;
@@ -67,7 +67,10 @@ impl<'a> ChatLayout<'a> {
         // Lore between the lines belongs to the card, so it is taken out before the conversation is written.
         for lore in std::mem::take(&mut self.moving_lore) {
             if matches!(lore.place, LorePlace::Depth(_)) {
-                parts.push((PromptPartKind::Lore, data::noted(&lore.text, &self.names)));
+                parts.push((
+                    PromptPartKind::Lore,
+                    authored::text(self.prompt, &lore.text),
+                ));
             }
         }
 

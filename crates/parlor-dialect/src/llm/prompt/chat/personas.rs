@@ -1,7 +1,7 @@
 //! Tells a model who the others in a talk are.
 
 use super::ChatLayout;
-use crate::llm::prompt::data;
+use crate::llm::prompt::{authored, data};
 use crate::llm::tokens::head;
 use parlor_model::nameless::NAMELESS;
 
@@ -29,7 +29,7 @@ impl ChatLayout<'_> {
         Vec::from_iter(rows).join("\n")
     }
 
-    /// Returns one row for each description, and whether any had to be cut.
+    /// Returns the descriptions, and whether any had to be cut.
     pub(super) fn personas(&self) -> (String, bool) {
         let personas = self.chat.personas.iter();
         let described: Vec<_> = personas
@@ -45,7 +45,7 @@ impl ChatLayout<'_> {
                 NAMELESS => "the person".to_owned(),
                 name => data::name(name),
             };
-            let words = data::quoted(&persona.description, &self.names);
+            let words = authored::text(self.prompt, &persona.description);
             let kept = head(&words, share);
             is_cut |= kept.len() < words.len();
             rows.push(format!("About {who}, in their own words: \"{kept}\""));
