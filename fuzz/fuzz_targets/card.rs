@@ -58,7 +58,12 @@ fn speak(card: &Arc<Card>) {
     let _ = (card.examples(&filling), card.scenario(&filling));
     for in_group in [false, true] {
         let has_greetings = card.greetings(in_group).next().is_some();
-        assert!(has_greetings || card.greeting(&filling, in_group).is_none());
+        let greeting = if in_group {
+            card.group_greeting(&filling)
+        } else {
+            card.greeting(&filling)
+        };
+        assert!(has_greetings || greeting.is_none());
     }
 }
 

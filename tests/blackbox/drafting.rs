@@ -375,7 +375,7 @@ async fn a_world_from_a_story_talks_without_a_model_and_redoing_a_part_overwrite
     let asks = |line: &&Value| line["text"].as_str().unwrap().contains("Is it ");
     assert_eq!(
         (lines.len(), lines.iter().filter(asks).count()),
-        (6, 4),
+        (6, 5),
         "{lines:#?}"
     );
 

@@ -103,7 +103,7 @@ async fn an_imported_character_joins_a_running_server_and_nobody_waits_for_a_rem
     let wish = json!({ "from": "marla-quince", "to": "ross" });
     let id = api.start(&world, &wish).await;
     let lines = api.until_lines(&id, 1).await;
-    assert_eq!(lines[0]["text"], "Is it four already, Ross?");
+    assert_eq!(lines[0]["from"], "Marla Quince");
 
     let removed = ["card", "remove", "marla-quince", "--world", source];
     let _ = scratch.parlor(&removed).await.well();

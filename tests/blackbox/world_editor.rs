@@ -100,7 +100,7 @@ async fn a_world_from_cards_talks_without_a_model_and_is_there_after_a_kill() {
         json!({ "name": "die-brucke", "title": "Die Brücke", "own": true, "running": true, "problem": null, "hidesSolution": false })
     );
 
-    // Between the card's greeting and the last line, every line asks a question, and none is asked twice.
+    // Every line but the last asks a question, and none is asked twice.
     let id = api.start("die-brucke", &json!({})).await;
     api.closed(&id).await;
     let lines = api.lines(&id).await;
@@ -111,7 +111,7 @@ async fn a_world_from_cards_talks_without_a_model_and_is_there_after_a_kill() {
             .rsplit(['.', '?'])
             .next()
     });
-    assert_eq!(BTreeSet::from_iter(asked).len(), 6, "{lines:?}");
+    assert_eq!(BTreeSet::from_iter(asked).len(), 7, "{lines:?}");
 
     server.kill();
     let (mut server, api) = up(dir.path(), &[]).await;

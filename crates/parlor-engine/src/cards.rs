@@ -7,8 +7,8 @@ use parlor_model::card::MacroValues;
 use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationKind, Dice};
 
-/// The greeting with which the scene's character opens its conversation, if its card has one. The conversation's
-/// dice choose it, so the choice can be reproduced later.
+/// The greeting with which the scene's character opens a group's conversation, if its card has one for groups. The other
+/// greetings were written for the player.
 pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let card = scene.me.card.as_ref()?;
     let conversation = &scene.conversation;
@@ -16,7 +16,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
     let mut filling = MacroValues::new(&scene.me, &to, Some(conversation.id.0), dice);
     filling.at = Some(scene.envelope.time);
-    card.greeting(&filling, in_group)
+    card.group_greeting(&filling).filter(|_| in_group)
 }
 
 /// Adds the matching entries of each speaker's lorebook to the plan's prompts.

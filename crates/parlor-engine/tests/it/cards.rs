@@ -1,10 +1,9 @@
-//! Characters with cards: greetings open conversations, lore comes up.
+//! Characters with cards: the player's greetings are not used, and lore comes up.
 
 use crate::stage::{Stage, world_of};
 use parlor_model::card::Card;
 use parlor_model::{Character, Slug};
 use serde_json::json;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 fn marla() -> Character {
@@ -44,30 +43,9 @@ fn opened(stage: &mut Stage, from: &str, to: &str, key: u128) -> String {
 }
 
 #[test]
-fn a_card_opens_conversations_with_a_greeting_chosen_by_the_seed() {
-    let greetings = |seed: u64| -> Vec<String> {
-        let mut stage = stage(seed);
-        (0..40)
-            .map(|key| opened(&mut stage, "Marla Quince", "Ross", key))
-            .collect()
-    };
-    let distinct: BTreeSet<String> = greetings(7).into_iter().collect();
-    assert_eq!(
-        distinct.iter().map(String::as_str).collect::<Vec<_>>(),
-        [
-            "Mind the step, Ross. *Marla turns*",
-            "The lamp is lit.",
-            "You are late."
-        ]
-    );
-    assert_eq!(greetings(7), greetings(7));
-    assert_ne!(greetings(7), greetings(8));
-}
-
-#[test]
-fn a_greeting_is_not_used_when_the_other_character_opens() {
+fn a_card_opens_a_conversation_with_its_dialect_and_not_with_a_greeting() {
     let mut stage = stage(7);
-    let text = opened(&mut stage, "Ross", "Marla Quince", 1);
+    let text = opened(&mut stage, "Marla Quince", "Ross", 1);
     assert!(
         text.contains("table") || text.contains("hate") || text.contains("love"),
         "{text}"

@@ -19,10 +19,13 @@ impl Card {
             .filter(|(_, text)| !text.trim().is_empty())
     }
 
-    /// The greeting that the dice of a conversation choose; always the same for the same dice.
-    pub(crate) fn choose_greeting(&self, in_group: bool, lasting: Dice) -> Option<(usize, &str)> {
-        let all: Vec<_> = self.greetings(in_group).collect();
-        lasting.roll("card/greeting").pick(&all).copied()
+    /// The greeting for groups that the dice of a conversation choose, with its index in the format.
+    pub(crate) fn choose_group_greeting(&self, lasting: Dice) -> Option<(usize, &str)> {
+        let for_groups: Vec<_> = self
+            .greetings(true)
+            .skip(self.greetings(false).count())
+            .collect();
+        lasting.roll("card/greeting").pick(&for_groups).copied()
     }
 
     /// Instructions for a model in place of the program's own (`original`, which the card may quote
@@ -51,10 +54,16 @@ impl Card {
         filled(filling, "scenario", &self.fields().scenario, None)
     }
 
-    /// The words that open a conversation, if the card greets: the first message or an alternate
-    /// one, as the dice of the conversation choose.
-    pub fn greeting(&self, filling: &MacroValues, in_group: bool) -> Option<String> {
-        let (_, text) = self.choose_greeting(in_group, filling.lasting)?;
+    /// The words that greet a person: the first message or an alternate one, as the dice of the conversation choose.
+    pub fn greeting(&self, filling: &MacroValues) -> Option<String> {
+        let all: Vec<_> = self.greetings(false).collect();
+        let (_, text) = filling.lasting.roll("card/greeting").pick(&all)?;
+        filled(filling, "greeting", text, None)
+    }
+
+    /// The words that greet a group, if the card has any.
+    pub fn group_greeting(&self, filling: &MacroValues) -> Option<String> {
+        let (_, text) = self.choose_group_greeting(filling.lasting)?;
         filled(filling, "greeting", text, None)
     }
 

@@ -71,11 +71,15 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
 
     let in_group = prompt.present.len() > 2;
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
-    let card = prompt.speaker.card.as_deref().filter(|_| is_mine);
-    let greeting = card.and_then(|card| card.choose_greeting(in_group, filling.lasting));
+    let card = prompt
+        .speaker
+        .card
+        .as_deref()
+        .filter(|_| is_mine && in_group);
+    let greeting = card.and_then(|card| card.choose_group_greeting(filling.lasting));
     let greeting = match &prompt.chat {
         Some(chat) => chat.greeting,
-        None => greeting.map(|(index, _)| index),
+        None => Some(greeting.map_or(0, |(index, _)| index)),
     };
 
     let all_said = prompt.order.saturating_sub(1);

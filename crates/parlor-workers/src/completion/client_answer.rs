@@ -89,7 +89,7 @@ fn greeting(prompt: &Prompt) -> Option<String> {
         .client()
         .is_some_and(|client| !client.interludes.is_empty());
     let opens = prompt.purpose == Purpose::Open && !has_begun;
-    let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt), false));
+    let greeting = opens.then(|| card.greeting(&MacroValues::of(prompt)));
     Some(said_to(&prompt.to, greeting.flatten()?))
 }
 

@@ -62,7 +62,7 @@ fn a_card_round_trips_through_a_picture() {
 }
 
 #[test]
-fn a_cards_greeting_names_the_listener() {
+fn a_card_in_a_world_file_speaks_without_the_players_greeting() {
     let dir = dir();
     fs::write(dir.path().join("marla.json"), marla().to_string()).unwrap();
     parlor(
@@ -72,7 +72,7 @@ fn a_cards_greeting_names_the_listener() {
     fs::write(dir.path().join("coast.toml"), COAST).unwrap();
 
     let mut greetings = std::collections::BTreeSet::new();
-    for seed in 0..12 {
+    for seed in 0..3 {
         let seed = seed.to_string();
         let args = [
             "play",
@@ -90,9 +90,11 @@ fn a_cards_greeting_names_the_listener() {
         let first: Value = serde_json::from_str(output.lines().next().unwrap()).unwrap();
         greetings.insert(first["text"].as_str().unwrap().to_owned());
     }
-    assert_eq!(
-        greetings.into_iter().collect::<Vec<_>>(),
-        ["Mind the step, Ross.", "You are late, Ross."]
+    assert!(
+        greetings
+            .iter()
+            .all(|text| !text.contains("Mind the step") && !text.contains("You are late")),
+        "{greetings:?}"
     );
 
     let exported = parlor(

@@ -181,7 +181,7 @@ fn a_character_of_the_catalogue_acts_after_the_next_start() {
         assert!(began.elapsed() < DEADLINE, "{messages}");
     };
 
-    assert_eq!(messages["items"][0]["text"], "Mind the step, Ross.");
+    assert_eq!(messages["items"][0]["from"], "Marla Quince");
     assert_eq!(messages["items"][2]["from"], "Marla Quince");
 }
 

@@ -50,11 +50,8 @@ fn every_greeting_opens_some_conversations_and_a_seed_repeats() {
     let card = card(&v3());
     let mut seen: BTreeMap<String, u32> = BTreeMap::new();
     for conversation in 0..300 {
-        let greeting = card.greeting(&filling(conversation), false).unwrap();
-        assert_eq!(
-            card.greeting(&filling(conversation), false).unwrap(),
-            greeting
-        );
+        let greeting = card.greeting(&filling(conversation)).unwrap();
+        assert_eq!(card.greeting(&filling(conversation)).unwrap(), greeting);
         *seen.entry(greeting).or_default() += 1;
     }
     let greetings: Vec<_> = seen.keys().map(String::as_str).collect();
@@ -66,20 +63,20 @@ fn every_greeting_opens_some_conversations_and_a_seed_repeats() {
 }
 
 #[test]
-fn a_group_has_greetings_of_its_own_as_well() {
+fn a_group_gets_only_the_greetings_for_groups() {
     let card = card(&v3());
-    let group = (0..300).filter_map(|c| card.greeting(&filling(c), true));
-    assert!(
-        group
-            .into_iter()
-            .any(|greeting| greeting == "All of you, mind the step.")
-    );
+    for conversation in 0..50 {
+        assert_eq!(
+            card.group_greeting(&filling(conversation)).unwrap(),
+            "All of you, mind the step."
+        );
+    }
 }
 
 #[test]
 fn a_card_without_greetings_gives_no_greeting() {
     let card = card(&json!({ "name": "Bo", "first_mes": "  " }));
-    assert_eq!(card.greeting(&filling(1), true), None);
+    assert_eq!(card.greeting(&filling(1)), None);
 }
 
 #[test]
