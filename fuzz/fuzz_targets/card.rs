@@ -1,9 +1,9 @@
 //! Exercises a hostile card. The fuzz target calls this, and so does `cargo test` with a few thousand inputs.
 
 use parlor_import::card::read_card;
+use parlor_model::card::lore::Lore;
 use parlor_model::card::{Card, into_png, plain_picture};
 use parlor_model::dice::Dice;
-use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationId, MessageKind, Prompt, PromptLine, Purpose};
 use std::sync::Arc;
 use uuid::Uuid;
@@ -82,4 +82,10 @@ fn mend(bytes: &mut [u8]) {
         bytes[end..end + 4].copy_from_slice(&sum);
         at = end + 4;
     }
+}
+
+fn lore_for(prompt: &Prompt) -> Vec<Lore> {
+    let mut prompt = prompt.clone();
+    prompt.add_card();
+    prompt.lore
 }

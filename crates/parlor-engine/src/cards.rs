@@ -4,7 +4,6 @@
 use crate::plan::{Plan, WordSource};
 use crate::scene::Scene;
 use parlor_model::card::MacroValues;
-use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationKind, Dice};
 
 /// The greeting with which the scene's character opens a group's conversation, if its card has one for groups. The other
@@ -15,7 +14,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
     let to = conversation.others(&scene.me.name);
     let in_group = conversation.kind == ConversationKind::Group || to.len() > 1;
     let mut filling = MacroValues::new(&scene.me, &to, Some(conversation.id.0), dice);
-    filling.at = Some(scene.envelope.time);
+    filling.at = Some(scene.envelope.time.fixed_offset());
     card.group_greeting(&filling).filter(|_| in_group)
 }
 
@@ -23,7 +22,7 @@ pub(crate) fn greeting(scene: &Scene, dice: Dice) -> Option<String> {
 pub(crate) fn add_lore(plan: &mut Plan) {
     for line in &mut plan.lines {
         if let WordSource::Prompt(prompt) = &mut line.words {
-            prompt.lore = lore_for(prompt);
+            prompt.add_card();
         }
     }
 }

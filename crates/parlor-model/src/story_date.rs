@@ -1,6 +1,7 @@
 //! The date in a story, which characters are told in place of the real one.
 
-use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
+use chrono::{DateTime, FixedOffset, NaiveDate, TimeDelta, Utc};
+use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -28,10 +29,18 @@ pub struct InvalidStoryDate;
 
 impl StoryDate {
     /// The time that macros show when the clock says `now`; `None` if this date is not one of our calendar.
-    pub(crate) fn time_at(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+    pub(crate) fn time_at(
+        &self,
+        now: DateTime<Utc>,
+        zone: Option<Tz>,
+    ) -> Option<DateTime<FixedOffset>> {
+        let now = now.with_timezone(&zone.unwrap_or(Tz::UTC)).fixed_offset();
         match self {
             Self::Real => Some(now),
-            Self::Day(day) => Some(day.and_time(now.time()).and_utc()),
+            Self::Day(day) => day
+                .and_time(now.time())
+                .and_local_timezone(*now.offset())
+                .single(),
             Self::None | Self::Words(_) => None,
         }
     }
@@ -116,10 +125,14 @@ impl StoryCalendar {
     }
 
     /// The time that macros show when the clock says `now`.
-    pub(crate) fn time_at(&self, now: DateTime<Utc>) -> Option<DateTime<Utc>> {
+    pub(crate) fn time_at(
+        &self,
+        now: DateTime<Utc>,
+        zone: Option<Tz>,
+    ) -> Option<DateTime<FixedOffset>> {
         match self.changes.last() {
-            Some(change) => change.date.time_at(now),
-            None => self.first.time_at(now),
+            Some(change) => change.date.time_at(now, zone),
+            None => self.first.time_at(now, zone),
         }
     }
 

@@ -42,6 +42,9 @@ pub struct TalkOptions {
     pub greeting: usize,
     #[serde(skip_serializing_if = "KeptGreeting::is_none")]
     pub kept_greeting: KeptGreeting,
+    /// The owner's time zone when the talk began, so that the time in its greeting never changes.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub greeting_zone: Option<String>,
     /// An author's note: what the characters are to keep in mind in this talk alone.
     pub note: String,
     #[serde(skip_serializing_if = "ReplyLength::is_auto")]

@@ -64,9 +64,15 @@ impl Talks {
         &self,
         visitor: Visitor,
         partner: &ChatPartner,
-        choice: SessionChoice,
+        mut choice: SessionChoice,
         pieces: bool,
     ) -> TalkResult<JoinedChat> {
+        if let SessionChoice::New(_, setup) = &mut choice
+            && partner.character.card.is_some()
+        {
+            setup.options.greeting_zone = self.store.zone(visitor.account).await?;
+        }
+
         let request = JoinRequest {
             visitor,
             world: partner.world.name.clone(),
@@ -89,7 +95,8 @@ impl Talks {
         let planner = RoomPlanner::new(self, owner.account);
         let mut room = planner.plan(world, cast).await?;
 
-        let setup = choices.checked(planner.greeter(&room).as_deref())?;
+        let mut setup = choices.checked(planner.greeter(&room).as_deref())?;
+        setup.options.greeting_zone = self.store.zone(owner.account).await?;
         room.setup = TalkSetup {
             title: setup.title.or(room.setup.title),
             ..setup

@@ -27,11 +27,12 @@ pub use extension::{ParlorExtension, Style, TRAITS, Visibility};
 pub use fields::{Asset, CardFields, DepthPrompt};
 pub use lore::entry_text::LoreEntryText;
 pub use lore::file::Lorebook;
-pub use macros::{MacroValues, with_names};
+pub use macros::{MacroValues, SharedMacros, with_names};
 pub use members::Members;
 pub use picture::{Media, Picture};
 pub use png::{BASE64, into_png, plain_picture};
 pub use text::CardText;
+pub(crate) use words::trimmed;
 
 use crate::dice::Dice;
 use crate::json_extent::JsonExtent;
@@ -265,6 +266,7 @@ impl Card {
             dice,
             lasting: dice,
             at: None,
+            shared: None,
         };
         let parts = [self.description(&nobody_yet), self.personality(&nobody_yet)];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")

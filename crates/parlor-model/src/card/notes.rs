@@ -1,7 +1,8 @@
 //! Notes on the unused parts of a card, reported when it is read, shown or checked.
 
+use super::Card;
 use super::lore::{Book, LoreBudget, tokens};
-use super::{Card, macros};
+use super::macros::IgnoredMacros;
 use crate::name::NAME_CHARS_MAX;
 
 impl Card {
@@ -31,13 +32,8 @@ impl Card {
                 self.name()
             ));
         }
-        let unknown = macros::unknown(self.texts());
-        if !unknown.is_empty() {
-            self.warnings.push(format!(
-                "unknown macros, which are left as written: {{{{{}}}}}",
-                unknown.join("}}, {{")
-            ));
-        }
+        let of_macros = IgnoredMacros::warnings(self.texts());
+        self.warnings.extend(of_macros);
         if self.texts().all(|text| text.trim().is_empty()) {
             self.warnings
                 .push("the card has nothing but the character's name".to_owned());

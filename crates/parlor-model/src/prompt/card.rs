@@ -1,9 +1,9 @@
 //! What the speaker's card adds to a prompt.
 
 use super::{Prompt, Purpose};
-use crate::card::MacroValues;
 use crate::card::limits::LORE_TOKENS_MAX;
-use crate::card::lore::{Book, Lore, LoreContext, LorePlace, active};
+use crate::card::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, active};
+use crate::card::{CardFields, MacroValues, trimmed};
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
@@ -16,8 +16,10 @@ impl MacroValues {
         };
         let conversation = prompt.conversation.map(|id| id.0);
         let at = match &prompt.chat {
-            None => prompt.at,
-            Some(chat) => prompt.at.and_then(|now| chat.calendar.time_at(now)),
+            None => prompt.at.map(|now| now.fixed_offset()),
+            Some(chat) => prompt
+                .at
+                .and_then(|now| chat.calendar.time_at(now, chat.memories.zone)),
         };
         let persona = prompt.player_persona();
 
@@ -32,37 +34,115 @@ impl MacroValues {
             persona: persona
                 .map(|one| one.description.clone())
                 .unwrap_or_default(),
+            shared: prompt.macros.clone(),
             ..Self::new(&prompt.speaker, to, conversation, prompt.dice)
         }
     }
 }
 
-/// The lore that the speaker's lorebook and card notes add to a prompt, in prompt order.
-pub fn lore_for(prompt: &Prompt) -> Vec<Lore> {
-    let Some(card) = &prompt.speaker.card else {
-        return Vec::new();
-    };
+impl Prompt {
+    /// Adds the active lore of the speaker's card, and the variables that its texts set. Call this once the prompt has its
+    /// lines, personas and author's note.
+    pub fn add_card(&mut self) {
+        let Some(card) = self.speaker.card.clone() else {
+            return;
+        };
+        let fields = card.fields();
+        let mut filling = MacroValues::of(self);
+        let entries = match &fields.book {
+            Some(book) => active_entries(book, self, &filling),
+            None => Vec::new(),
+        };
 
-    let filling = MacroValues::of(prompt);
-    let fields = card.fields();
-    let mut lore = match &fields.book {
-        Some(book) => of_book(book, prompt, &filling),
-        None => Vec::new(),
-    };
+        // Conditions may ask for these texts, and the texts may read variables, so they are expanded before and after.
+        share_parts(&mut filling, fields);
+        let note = self
+            .chat
+            .as_ref()
+            .map_or("", |chat| chat.authors_note.trim());
+        share_variables(&mut filling, fields, &entries, note);
+        share_parts(&mut filling, fields);
 
-    lore.extend(fields.depth_prompt.as_ref().map(|said| Lore {
-        text: filling.fill("depth_prompt", &said.text).trim().to_owned(),
-        place: LorePlace::Depth(said.depth),
-        role: said.role,
-        constant: true,
-        priority: f64::MAX,
-    }));
-
-    lore.retain(|lore| !lore.text.is_empty());
-    lore
+        self.lore = lore_of(&entries, &mut filling);
+        self.lore
+            .extend(fields.depth_prompt.as_ref().and_then(|said| {
+                Some(Lore {
+                    text: trimmed(&filling.fill("depth_prompt", &said.text))?,
+                    place: LorePlace::Depth(said.depth),
+                    role: said.role,
+                    constant: true,
+                    priority: f64::MAX,
+                })
+            }));
+        self.macros = filling.shared;
+    }
 }
 
-fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
+/// The texts that macros can quote.
+fn quotable_parts(fields: &CardFields) -> [(&'static str, &str); 3] {
+    [
+        ("description", &fields.description),
+        ("personality", &fields.personality),
+        ("scenario", &fields.scenario),
+    ]
+}
+
+fn share_parts(filling: &mut MacroValues, fields: &CardFields) {
+    let parts = quotable_parts(fields)
+        .map(|(part, text)| (part, trimmed(&filling.fill(part, text)).unwrap_or_default()));
+    filling.shared_mut().parts = parts.into();
+}
+
+/// Records what each text does to the variables, in the order that the manual states.
+fn share_variables(
+    filling: &mut MacroValues,
+    fields: &CardFields,
+    entries: &[ActiveEntry<'_>],
+    authors_note: &str,
+) {
+    filling.share_variables("system_prompt", &fields.system_prompt);
+    for (part, text) in quotable_parts(fields) {
+        filling.share_variables(part, text);
+    }
+    filling.share_variables("mes_example", &fields.mes_example);
+
+    for active in entries {
+        filling.share_variables(&active.part(), &active.entry.content);
+    }
+    filling.share_variables("authors_note", authors_note);
+    if let Some(note) = &fields.depth_prompt {
+        filling.share_variables("depth_prompt", &note.text);
+    }
+    filling.share_variables(
+        "post_history_instructions",
+        &fields.post_history_instructions,
+    );
+}
+
+/// Expands the entries. Those that have an outlet go to its macro instead of the result.
+fn lore_of(entries: &[ActiveEntry<'_>], filling: &mut MacroValues) -> Vec<Lore> {
+    let mut placed = Vec::new();
+    for active in entries {
+        match (active.lore(filling), &active.entry.outlet) {
+            (Some(lore), Some(name)) => {
+                let outlet = filling
+                    .shared_mut()
+                    .outlets
+                    .entry(name.clone())
+                    .or_default();
+                outlet.extend([lore.text.as_str(), "\n"]);
+            }
+            (lore, _) => placed.extend(lore),
+        }
+    }
+    placed
+}
+
+fn active_entries<'b>(
+    book: &'b Book,
+    prompt: &Prompt,
+    filling: &MacroValues,
+) -> Vec<ActiveEntry<'b>> {
     // The topic counts as the first line of the conversation.
     let topic = prompt.topic.iter().map(|topic| ("", topic.as_str()));
     let said = prompt.memory.iter();
@@ -93,7 +173,4 @@ fn of_book(book: &Book, prompt: &Prompt, filling: &MacroValues) -> Vec<Lore> {
     };
 
     active(book, &talk, LORE_TOKENS_MAX)
-        .into_iter()
-        .map(|active| active.lore(filling))
-        .collect()
 }

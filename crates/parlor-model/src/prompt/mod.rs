@@ -5,11 +5,11 @@ mod memories;
 mod outline;
 mod plot;
 
-pub use card::lore_for;
 pub use memories::{MemorySource, PromptMemories, PromptStory, RecalledLine};
 pub use outline::{PromptOutline, PromptPart, PromptPartKind};
 pub use plot::{PromptFact, PromptFactKind, PromptPlot, PromptReaction};
 
+use crate::card::SharedMacros;
 use crate::card::lore::Lore;
 use crate::chat_task::ChatTask;
 use crate::client::{ClientParts, ReplyForm};
@@ -192,6 +192,8 @@ pub struct Prompt {
     pub recalled: Vec<Recollection>,
     /// The active lore from the speaker's lorebook, in prompt order.
     pub lore: Vec<Lore>,
+    /// What the texts of the speaker's card provide for each other's macros.
+    pub macros: Option<Arc<SharedMacros>>,
     /// `None` in a world without facts and actions.
     pub plot: Option<Box<PromptPlot>>,
     /// The time of the event that causes the line; `None` if there is no event (a trial).
@@ -229,6 +231,7 @@ impl Prompt {
             memory: Vec::new(),
             recalled: Vec::new(),
             lore: Vec::new(),
+            macros: None,
             plot: None,
             at: None,
             order: 1,

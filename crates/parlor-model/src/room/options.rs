@@ -11,6 +11,7 @@ impl Room {
         if account != self.owner {
             options.note.clear();
             options.kept_greeting.0 = None;
+            options.greeting_zone = None;
             options.shares_story = false;
         }
         options

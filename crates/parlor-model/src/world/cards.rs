@@ -73,6 +73,7 @@ impl MacroValues {
             dice,
             lasting: conversation.map_or(dice, |id| dice.about(id)),
             at: None,
+            shared: None,
         }
     }
 }

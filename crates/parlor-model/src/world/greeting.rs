@@ -2,14 +2,16 @@
 
 use super::{Character, World};
 use crate::branch::TalkLineage;
-use crate::card::{MacroValues, with_names};
+use crate::card::{MacroValues, SharedMacros, with_names};
 use crate::dice::Dice;
 use crate::name::Name;
 use crate::nameless::{NAMELESS, said_to};
 use crate::room::{Room, SeatNumber};
 use crate::session::Session;
+use crate::story_date::StoryDate;
 use crate::talk_options::{Greeter, TalkOptions};
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, FixedOffset, Utc};
+use std::sync::Arc;
 use uuid::Uuid;
 
 /// What a greeting's macros depend on. They are filled in whenever it is shown, so this must stay the same for the life of a talk.
@@ -17,53 +19,70 @@ use uuid::Uuid;
 pub struct GreetingMoment {
     /// The source of the dice.
     pub(super) talk: Uuid,
-    pub(super) at: Option<DateTime<Utc>>,
-    real_time: DateTime<Utc>,
+    pub(super) at: Option<DateTime<FixedOffset>>,
 }
 
 impl GreetingMoment {
     /// The moment at which a talk began. A branch has the dice of the talk that it comes from.
-    fn of(talk: &TalkLineage, world: Option<&World>) -> Self {
-        let at = talk.created_at;
+    fn of(talk: &TalkLineage, options: &TalkOptions, world: Option<&World>) -> Self {
+        let chosen = options
+            .dates
+            .first()
+            .filter(|first| first.after.is_none())
+            .and_then(|first| first.date.as_ref());
+        let date = chosen
+            .or(world.map(|world| &world.plot.date))
+            .unwrap_or(&StoryDate::Real);
+        let zone = options
+            .greeting_zone
+            .as_ref()
+            .and_then(|name| name.parse().ok());
         Self {
             talk: talk.branched_from.last().unwrap_or(&talk.id).0,
-            at: world.map_or(Some(at), |world| world.greeting_at(at).at),
-            real_time: at,
+            at: date.time_at(talk.created_at, zone),
+        }
+    }
+
+    fn macros(self, me: String, to: &[Name]) -> MacroValues {
+        MacroValues {
+            at: self.at,
+            ..MacroValues::named(me, to, None, Dice::new(0, self.talk))
         }
     }
 
     /// Fills in a greeting's macros. Returns `None` if no words are left.
     pub(super) fn fill(self, text: &str, me: String, to: &[Name]) -> Option<String> {
-        let macros = MacroValues {
-            at: self.at,
-            ..MacroValues::named(me, to, None, Dice::new(0, self.talk))
-        };
-        let words = said_to(to, macros.fill("greeting", text).trim().to_owned());
+        let words = said_to(
+            to,
+            self.macros(me, to).fill("greeting", text).trim().to_owned(),
+        );
         (!words.is_empty()).then_some(words)
     }
 }
 
 impl TalkOptions {
+    fn greeting_text<'a>(&'a self, me: &'a Character) -> Option<&'a str> {
+        self.kept_greeting
+            .0
+            .as_deref()
+            .or_else(|| me.greeting_text(self.greeting))
+    }
+
     /// The words with which `me` greets a person in a talk with these options.
     fn greeting_by(&self, me: &Character, person: Name, moment: GreetingMoment) -> Option<String> {
-        let kept = self.kept_greeting.0.as_deref();
-        let text = kept.or_else(|| me.greeting_text(self.greeting))?;
-        let first_date = self.dates.first().filter(|first| first.after.is_none());
-        let at = match first_date.and_then(|first| first.date.as_ref()) {
-            Some(date) => date.time_at(moment.real_time),
-            None => moment.at,
-        };
-        GreetingMoment { at, ..moment }.fill(text, me.name_in_macros(), &[person])
+        moment.fill(self.greeting_text(me)?, me.name_in_macros(), &[person])
     }
 }
 
 impl World {
-    /// The moment of a greeting that is shown before there is a talk.
-    pub fn greeting_at(&self, now: DateTime<Utc>) -> GreetingMoment {
+    /// The moment of a greeting that is shown before there is a talk, to somebody in the time zone of this name.
+    pub fn greeting_at(&self, now: DateTime<Utc>, zone: Option<&str>) -> GreetingMoment {
         GreetingMoment {
             talk: Uuid::nil(),
-            at: self.plot.date.time_at(now),
-            real_time: now,
+            at: self
+                .plot
+                .date
+                .time_at(now, zone.and_then(|name| name.parse().ok())),
         }
     }
 }
@@ -80,7 +99,7 @@ impl Session {
             return None;
         }
         let person = self.person_name(own_name).unwrap_or(NAMELESS);
-        let moment = GreetingMoment::of(&self.lineage(), Some(world));
+        let moment = GreetingMoment::of(&self.lineage(), &self.options, Some(world));
         self.options.greeting_by(me, person.into(), moment)
     }
 
@@ -89,7 +108,7 @@ impl Session {
         let kept = self.options.kept_greeting.0.as_deref();
         let text = kept.filter(|_| !self.options.is_imported)?;
         let person = self.person_name(own_name).unwrap_or(NAMELESS);
-        GreetingMoment::of(&self.lineage(), None).fill(
+        GreetingMoment::of(&self.lineage(), &self.options, None).fill(
             text,
             self.address.to_string(),
             &[person.into()],
@@ -129,8 +148,23 @@ impl Room {
     pub fn greeting(&self, world: &World) -> Option<(SeatNumber, String)> {
         let (seat, character) = self.greeter(world)?;
         let owner = self.person(self.owner)?.name.clone();
-        let moment = GreetingMoment::of(&self.lineage(), Some(world));
+        let moment = GreetingMoment::of(&self.lineage(), &self.state.options, Some(world));
         let words = self.state.options.greeting_by(character, owner, moment)?;
         Some((seat, words))
+    }
+
+    /// The variables that the greeting sets, if the character at `seat` said it.
+    pub fn greeting_variables(&self, world: &World, seat: SeatNumber) -> Option<Arc<SharedMacros>> {
+        let (_, character) = self
+            .greeter(world)
+            .filter(|(greeter, _)| *greeter == seat)?;
+        let options = &self.state.options;
+        let text = options.greeting_text(character)?;
+        let owner = self.person(self.owner)?.name.clone();
+
+        let mut macros = GreetingMoment::of(&self.lineage(), options, Some(world))
+            .macros(character.name_in_macros(), &[owner]);
+        macros.share_variables("greeting", text);
+        macros.shared
     }
 }

@@ -13,7 +13,6 @@ use crate::turn::chat_model;
 use async_trait::async_trait;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
-use parlor_model::prompt::lore_for;
 use parlor_model::room::PERSON_SEAT;
 use parlor_model::{Character, ConversationId, Crisis, Dice, Name, Prompt, Purpose, Slug};
 use parlor_ports::completion::{
@@ -68,6 +67,9 @@ impl CompletionService {
         let chat = prompt.chat.get_or_insert_default();
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
+        if me.card.is_some() {
+            self.answerer.add_zone(chat, request.payer).await?;
+        }
 
         let verdict = match chat_model(&runtime, me) {
             Some(model) => {
@@ -81,7 +83,7 @@ impl CompletionService {
         self.answerer
             .add_facts_for_client(world, &talk, &mut prompt)
             .await;
-        prompt.lore = lore_for(&prompt);
+        prompt.add_card();
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         prepared.verdict = verdict;
         Ok(prepared)
@@ -111,7 +113,7 @@ impl CharacterCompletion for CompletionService {
         prompt.to = vec![NAMELESS.into()];
         prompt.crisis = Crisis::Unspoken;
         prompt.chat = Some(Box::default());
-        prompt.lore = lore_for(&prompt);
+        prompt.add_card();
         let prepared = PreparedAnswer::new(runtime, prompt);
         prepared.model()?.persona_overflow(&prepared.prompt).await
     }

@@ -118,10 +118,9 @@ impl TalkMemory {
         prompt: &mut Prompt,
     ) -> PortResult<AnswerTrace> {
         let world = runtime.engine.world();
-        let zone = self.zone(context).await?.and_then(|name| name.parse().ok());
         let limits = &mut prompt.chat.get_or_insert_default().memories;
         limits.tokens_max = world.memory.tokens_max;
-        limits.zone = zone;
+        let zone = limits.zone;
         let room = model.memory_room(prompt).await;
         let mut began = Instant::now();
 
@@ -229,13 +228,6 @@ impl TalkMemory {
             )
             .await?;
         recall.look(None, |choice| choice.choose_for_script()).await
-    }
-
-    async fn zone(&self, context: &TurnContext<'_>) -> PortResult<Option<String>> {
-        match context.account_at(context.turn.asker) {
-            Some(person) => self.runner.store().zone(person).await,
-            None => Ok(None),
-        }
     }
 
     async fn read(

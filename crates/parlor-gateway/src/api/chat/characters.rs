@@ -94,16 +94,37 @@ pub(crate) struct GalleryList {
 
 impl GalleryCharacter {
     /// The character as shown to `person`, or to an anonymous caller, who must be allowed to see it.
-    fn seen_by(
+    async fn seen_by(
         app: &AppState,
         person: Option<&Person>,
+        world: &World,
+        character: &Character,
+    ) -> Result<Self, Problem> {
+        let zone = match person {
+            Some(person) => app.store.zone(person.account.0).await?,
+            None => None,
+        };
+        Ok(Self::in_zone(
+            app,
+            person,
+            zone.as_deref(),
+            world,
+            character,
+        ))
+    }
+
+    /// Like [`Self::seen_by`], when the person's time zone has been read already.
+    fn in_zone(
+        app: &AppState,
+        person: Option<&Person>,
+        zone: Option<&str>,
         world: &World,
         character: &Character,
     ) -> Self {
         let own = person.is_some_and(|person| Viewer::from(person.clone()).owns(character));
         let name = person.and_then(|person| person.name.as_deref());
         let greeted = [name.unwrap_or(NAMELESS).into()];
-        let moment = world.greeting_at(app.clock.now());
+        let moment = world.greeting_at(app.clock.now(), zone);
         let greetings = character.greetings(&greeted, moment).into_iter();
         let own_card = character.card.as_ref().filter(|_| own);
         let id = character_id(&world.name, &character.slug);
@@ -153,6 +174,7 @@ pub(crate) async fn gallery(
     State(app): State<AppState>,
     Query(query): Query<GalleryQuery>,
 ) -> Result<Json<GalleryList>, Problem> {
+    let zone = app.store.zone(person.account.0).await?;
     let limit = limit(query.limit)? as usize;
     let skip: usize = match &query.cursor {
         None => 0,
@@ -180,7 +202,7 @@ pub(crate) async fn gallery(
     let page = rest.by_ref().take(limit);
     let items = page.map(|(world, character)| GalleryCharacter {
         system_prompt: None,
-        ..GalleryCharacter::seen_by(&app, Some(&person), world, character)
+        ..GalleryCharacter::in_zone(&app, Some(&person), zone.as_deref(), world, character)
     });
     let items = items.collect();
     let next_cursor = rest.next().map(|_| (skip + limit).to_string());
@@ -200,7 +222,7 @@ pub(crate) async fn gallery_character(
     Path(id): Path<String>,
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let (world, character) = visible(&person, &app, &id)?;
-    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character).await?;
     Ok(Json(shape))
 }
 
@@ -220,7 +242,7 @@ pub(crate) async fn gallery_details(
 ) -> Result<Json<GalleryCharacter>, Problem> {
     let person = person.map(|NamedPerson(person)| person);
     let (world, character) = visible_to_anybody(&person, &app, &id)?;
-    let shape = GalleryCharacter::seen_by(&app, person.as_ref().ok(), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, person.as_ref().ok(), &world, &character).await?;
     Ok(Json(shape))
 }
 
@@ -297,7 +319,7 @@ pub(crate) async fn create_character(
     app.director.look_for_newcomers(&world.name).await;
     tracing::info!(world.name = %world.name, "somebody made a character");
     let character = world.newcomer(made.slug, made.address, &card);
-    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character);
+    let shape = GalleryCharacter::seen_by(&app, Some(&person), &world, &character).await?;
     Ok((StatusCode::CREATED, Json(shape)).into_response())
 }
 
@@ -434,7 +456,7 @@ async fn change(
         };
 
         if put(app, &entry, kept.version, visibility).await? {
-            let shape = GalleryCharacter::seen_by(app, Some(person), &world, &changed);
+            let shape = GalleryCharacter::seen_by(app, Some(person), &world, &changed).await?;
             return Ok(Json(shape));
         }
     }

@@ -3,7 +3,6 @@
 use super::{card, v3};
 use parlor_model::card::lore::{Lore, LoreContext, LorePlace, LoreRole, active};
 use parlor_model::card::{Card, MacroValues};
-use parlor_model::prompt::lore_for;
 use parlor_model::{ConversationId, Dice, MessageKind, Prompt, PromptLine, Purpose, Slug};
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -14,7 +13,7 @@ use uuid::Uuid;
 const AMPLE: usize = 4_000;
 
 /// Returns a card with these entries, filling in any required fields that they lack.
-fn with_book(entries: Value, book: Value) -> Card {
+pub(super) fn with_book(entries: Value, book: Value) -> Card {
     let mut json = v3();
     let mut entries = entries;
     for (index, entry) in entries.as_array_mut().unwrap().iter_mut().enumerate() {
@@ -252,7 +251,13 @@ fn decorators_restrict_when_an_entry_is_active() {
     assert_eq!(found(&card("@@activate\nA"), &[]), ["A"]);
 }
 
-fn prompt(card: Card, lines: &[&str]) -> Prompt {
+pub(super) fn lore_for(prompt: &Prompt) -> Vec<Lore> {
+    let mut prompt = prompt.clone();
+    prompt.add_card();
+    prompt.lore
+}
+
+pub(super) fn prompt(card: Card, lines: &[&str]) -> Prompt {
     let marla = Arc::new(card).character(Slug::new("marla-quince").unwrap());
     let memory = lines.iter().map(|text| PromptLine {
         from: "Ross".into(),

@@ -1,8 +1,11 @@
 //! What macros stand for.
 
+use super::card;
+use super::lorebook::prompt;
 use parlor_model::Dice;
 use parlor_model::card::MacroValues;
 use proptest::prelude::*;
+use serde_json::json;
 use uuid::Uuid;
 
 fn filling(event: u128) -> MacroValues {
@@ -14,7 +17,8 @@ fn filling(event: u128) -> MacroValues {
         persona: String::new(),
         dice,
         lasting: dice.about(Uuid::from_u128(99)),
-        at: chrono::DateTime::from_timestamp(1_800_000_000, 0),
+        at: chrono::DateTime::from_timestamp(1_800_000_000, 0).map(|at| at.fixed_offset()),
+        shared: None,
     }
 }
 
@@ -111,7 +115,7 @@ fn sillytavern_macros_are_supported() {
         fill("{{time}}, {{isotime}}, {{date}}, {{weekday}}, {{isodate}}, {{time_UTC+2}}"),
         "8:00 AM, 08:00, January 15, 2027, Friday, 2027-01-15, 10:00 AM"
     );
-    assert_eq!(fill("[{{setvar::hp::3}}{{getvar::hp}}{{persona}}]"), "[]");
+    assert_eq!(fill("[{{setvar::hp::3}}{{getvar::hp}}{{persona}}]"), "[3]");
     let nowhen = MacroValues {
         at: None,
         ..filling(1)
@@ -151,10 +155,117 @@ fn a_text_of_only_braces_is_expanded_quickly() {
     }
 }
 
+#[test]
+fn a_condition_expands_only_the_branch_that_it_chooses() {
+    for (text, filled) in [
+        ("{{if .angry}}FURIOUS{{else}}calm{{/if}}", "calm"),
+        (
+            "{{if !.angry}} calm {{/if}}|{{#if 1}} a {{/if}}",
+            "calm| a ",
+        ),
+        (
+            "{{if off}}a{{/if}}{{if persona}}b{{/if}}{{if char}}c{{/if}}",
+            "c",
+        ),
+        (
+            "{{if 1}}\n  a\n    b\n  {{if 0}}c{{else}}d{{/if}}\n{{/if}}",
+            "a\n  b\nd",
+        ),
+        ("{{if 0}}{{.a = 1}}{{/if}}[{{.a}}]", "[]"),
+        ("{{.a = 4}}{{if {{.a > 3}}}}big{{/if}}{{if::1::!}}", "big!"),
+        ("{{if 1}}never closed", "{{if 1}}never closed"),
+    ] {
+        assert_eq!(fill(text), filled, "{text}");
+    }
+}
+
+#[test]
+fn variables_are_set_changed_and_compared() {
+    for (text, filled) in [
+        (
+            "{{setvar::hp::10}}{{incvar::hp}} {{addvar::hp::5}}{{.hp}}",
+            "11 16",
+        ),
+        (
+            "{{.a = 3}}{{.a -= 0.5}}{{.a--}} {{.a == 1.5}} {{.a < 1}}",
+            "1.5 true false",
+        ),
+        (
+            "{{.a ?? x}} {{.a ??= 0}} {{.a ?? x}} {{.a || y}}",
+            "x 0 0 y",
+        ),
+        ("{{$a = hi}}{{addglobalvar::a::ho}}{{$a}}[{{.a}}]", "hiho[]"),
+        (
+            "{{setvar::a}} {{char}} {{/setvar}}{{.a}}{{deletevar::a}} {{hasvar::a}}",
+            "Marla false",
+        ),
+    ] {
+        assert_eq!(fill(text), filled, "{text}");
+    }
+}
+
+#[test]
+fn two_colons_work_wherever_one_does() {
+    assert_eq!(
+        fill("{{reverse::abc}} {{time::UTC+2}}{{space::2}}{{{char}}}"),
+        "cba 10:00 AM  {Marla}"
+    );
+}
+
+#[test]
+fn a_variable_that_keeps_doubling_stays_bounded() {
+    let text = format!("{{{{.a = xy}}}}{}", "{{.a += {{.a}}}}{{.a}}".repeat(5_000));
+    assert!((1_000..=1 << 20).contains(&fill(&text).len()));
+}
+
+#[test]
+fn the_texts_of_a_prompt_share_their_variables() {
+    let card = card(&json!({
+        "name": "Bo",
+        "system_prompt": "{{scenario}} / {{outlet::news}}",
+        "description": "{{.hp = 10}}{{if .angry}}furious{{else}}calm{{/if}}",
+        "scenario": "{{.hp += 5}}HP {{.hp}}",
+        "character_book": { "entries": [
+            { "keys": ["thief"], "content": "{{.angry = 1}}{{.hp--}}" },
+            { "keys": ["thief"], "content": "A theft.", "extensions": { "position": 7, "outlet_name": "news" } },
+        ]},
+    }));
+    let mut prompt = prompt(card.clone(), &["You thief!"]);
+    prompt.add_card();
+
+    let macros = MacroValues::of(&prompt);
+    assert_eq!(card.description(&macros).unwrap(), "furious");
+    assert_eq!(card.scenario(&macros).unwrap(), "HP 15");
+    assert_eq!(card.system(&macros, "").unwrap(), "HP 15 / A theft.");
+    assert_eq!(
+        Vec::from_iter(prompt.lore.iter().map(|lore| &lore.text)),
+        ["14"]
+    );
+}
+
+#[test]
+fn every_ignored_macro_is_listed_or_the_list_says_that_there_are_more() {
+    let warnings = |text: &str| {
+        card(&json!({ "name": "Bo", "description": text }))
+            .warnings()
+            .join("\n")
+    };
+    let unknown = |count| String::from_iter((0..count).map(|n| format!("{{{{odd{n}}}}}")));
+
+    let listed = warnings(&(unknown(30) + "{{model}} {{roll:x}} {{if .a}}b{{/if}}"));
+    assert_eq!(listed.matches("{{odd").count(), 30);
+    for part in ["nothing: {{model}}", "{{roll}}", "variables last"] {
+        assert!(listed.contains(part), "{listed}");
+    }
+    assert!(warnings(&unknown(300)).ends_with("and more than these 200"));
+    assert_eq!(warnings("{{if char}}a{{else}}b{{/if}}{{// {{odd}}}}"), "");
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(500))]
     #[test]
-    fn no_text_makes_expansion_panic(text in r#"(\{\{|\}\}|:|,|\\|char|user|random|pick|roll|trim|time_utc|reverse|//|é|<|>|\n|2d6| ){0,60}"#) {
+    fn no_text_makes_expansion_panic(text in r#"(\{\{|\}\}|:|,|\\|char|user|random|pick|roll|trim|time_utc|reverse|//|\{\{if |\{\{else\}\}|\{\{/if\}\}|\{\{trim\}\}|\{\{/trim\}\}|setvar::|\.a|\+=|!|#|\{|é|<|>|\n|2d6| ){0,60}"#) {
         let _ = fill(&text);
+        let _ = card(&json!({ "name": "Bo", "description": text }));
     }
 }

@@ -12,13 +12,13 @@ use std::collections::BTreeMap;
 const DEPTH: u32 = 4;
 /// Default weight of an entry in its group.
 const WEIGHT: f64 = 100.0;
+const OUTLET_POSITION: &str = "7";
 const GROUPS_MAX: usize = 8;
 /// How many words of its content serve as the title of an unnamed entry.
 const TITLE_WORDS: usize = 4;
 /// Settings of SillyTavern entries that Parlor ignores.
-const UNUSED: [(&str, &str); 10] = [
+const UNUSED: [(&str, &str); 9] = [
     ("cooldown", "cooldown"),
-    ("outlet_name", "an outlet"),
     ("vectorized", "vectors"),
     ("character_filter", "a filter of characters"),
     ("match_persona_description", "a search in the persona"),
@@ -45,6 +45,8 @@ pub enum Logic {
 
 #[derive(Debug, Clone)]
 pub struct LoreEntry {
+    /// Its position in the book.
+    pub(super) number: usize,
     /// The display name: its name, or else its comment.
     pub name: String,
     /// What goes into the prompt, without decorators.
@@ -64,6 +66,8 @@ pub struct LoreEntry {
     pub priority: Option<f64>,
     /// Where the content goes, unless a decorator says otherwise.
     pub place: LorePlace,
+    /// If it is set, the content goes only where `{{outlet::name}}` is written.
+    pub outlet: Option<String>,
     /// The role that the content is attributed to, unless a decorator says otherwise.
     pub role: LoreRole,
     pub decorators: Decorators,
@@ -194,6 +198,7 @@ impl EntrySettings<'_> {
 impl LoreEntry {
     /// Reads an entry. `whole_words` is the book's default, which the entry may override.
     pub(super) fn read(
+        number: usize,
         object: &Members,
         whole_words: bool,
         keys: &mut KeysBuilder,
@@ -222,6 +227,7 @@ impl LoreEntry {
         let written = wanted.iter().filter(|key| !key.trim().is_empty());
         let flag = |key: &str| settings.flag(key).unwrap_or(false);
         let entry = Self {
+            number,
             keys: primary,
             lacks_secondary: secondary.len() < written.count(),
             secondary,
@@ -239,6 +245,8 @@ impl LoreEntry {
             order: object.number("insertion_order").unwrap_or(0.0),
             priority: object.number("priority"),
             place: settings.place(),
+            outlet: (settings.text("position") == OUTLET_POSITION)
+                .then(|| settings.text("outlet_name").trim().to_owned()),
             role: LoreRole::read(&settings.text("role")).unwrap_or_default(),
             groups: comma_separated(&settings.text("group"), GROUPS_MAX),
             weight: settings.weight(),

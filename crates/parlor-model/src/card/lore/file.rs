@@ -3,6 +3,7 @@
 use super::entry_text::LoreEntryText;
 use super::forms;
 use crate::card::limits::LORE_ENTRIES_MAX;
+use crate::card::macros::IgnoredMacros;
 use crate::card::members::Members;
 use crate::card::{Card, CardError};
 use serde_json::json;
@@ -46,7 +47,11 @@ impl Lorebook {
     /// What Parlor doesn't use of its entries, in the words that a card with them would get.
     pub fn warnings(&self) -> Vec<String> {
         let mut warnings = Vec::new();
-        super::Book::read(&self.book, &mut warnings);
+        let book = super::Book::read(&self.book, &mut warnings);
+        let enabled = book.entries.iter().filter(|entry| entry.enabled);
+        warnings.extend(IgnoredMacros::warnings(
+            enabled.map(|entry| entry.content.as_str()),
+        ));
         warnings
     }
 

@@ -21,9 +21,10 @@ pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry};
 
 use super::CardError;
-use super::MacroValues;
 use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
+use super::macros::LORE_PART;
 use super::members::Members;
+use super::{MacroValues, trimmed};
 use entry::UnusedSettings;
 use keys::{KeysBuilder, LoreKeys};
 
@@ -101,7 +102,10 @@ impl Book {
         let entries: Vec<LoreEntry> = objects
             .by_ref()
             .take(LORE_ENTRIES_MAX)
-            .map(|object| LoreEntry::read(&object, whole_words, &mut keys, &mut unused))
+            .enumerate()
+            .map(|(number, object)| {
+                LoreEntry::read(number, &object, whole_words, &mut keys, &mut unused)
+            })
             .collect();
         if objects.next().is_some() {
             warnings.push(format!(
@@ -153,22 +157,27 @@ pub(super) fn check_keys(book: &Members) -> Result<(), CardError> {
 }
 
 impl ActiveEntry<'_> {
-    pub(crate) fn lore(&self, filling: &MacroValues) -> Lore {
+    /// The name under which its macros are expanded.
+    pub(crate) fn part(&self) -> String {
+        format!("{LORE_PART}{}", self.entry.number)
+    }
+
+    /// `None` if its macros leave no text.
+    pub(crate) fn lore(&self, filling: &MacroValues) -> Option<Lore> {
         let entry = self.entry;
-        let part = format!("lore/{}", entry.name);
-        let text = filling.fill(&part, &entry.content);
+        let text = filling.fill(&self.part(), &entry.content);
         let text = if self.tokens < tokens(&entry.content) {
             head(&text, self.tokens)
         } else {
             &text
         };
-        Lore {
-            text: text.trim().to_owned(),
+        Some(Lore {
+            text: trimmed(text)?,
             place: entry.decorators.place.unwrap_or(entry.place),
             role: entry.decorators.role.unwrap_or(entry.role),
             constant: entry.is_constant(),
             priority: entry.importance(),
-        }
+        })
     }
 }
 

@@ -28,13 +28,13 @@ use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
 use parlor_model::care::CareVerdict;
-use parlor_model::prompt::lore_for;
 use parlor_model::recallable::is_recallable;
-use parlor_model::{ChatTask, Dice, LineCare, Prompt, Recollection, World};
+use parlor_model::{ChatPrompt, ChatTask, Dice, LineCare, Prompt, Recollection, World};
 use parlor_ports::PortResult;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::timeout;
+use uuid::Uuid;
 
 /// The longest that a person in a crisis waits for a long history to be read.
 const URGENT_RECALL_MAX: Duration = Duration::from_secs(2);
@@ -83,13 +83,19 @@ impl Answerer {
         context.complete(&mut prompt, &history.lines);
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
-            prompt.chat.get_or_insert_default().company = context.company(&runtime, dice);
+            let chat = prompt.chat.get_or_insert_default();
+            chat.company = context.company(&runtime, dice);
+            self.add_zone(chat, context.account_at(context.turn.asker))
+                .await?;
         }
         let chat = prompt.chat.get_or_insert_default();
         context.set_dates(&mut chat.calendar, &world, &history);
         chat.lacks_unshared = history.lacks_unshared;
         chat.personas = self.personas(context).await?;
-        prompt.lore = lore_for(&prompt);
+        prompt.macros = context
+            .room
+            .greeting_variables(&world, context.turn.speaker);
+        prompt.add_card();
         let verdict = self
             .verdict_on_turn(&runtime, context, &talk, &mut prompt)
             .await?;
@@ -143,6 +149,19 @@ impl Answerer {
             false => Some(recalling.await?),
         };
         Ok(prepared)
+    }
+
+    /// Makes a prompt tell dates and times in the zone of the person with this account.
+    pub(crate) async fn add_zone(
+        &self,
+        chat: &mut ChatPrompt,
+        account: Option<Uuid>,
+    ) -> PortResult<()> {
+        if let Some(account) = account {
+            let zone = self.runner.store().zone(account).await?;
+            chat.memories.zone = zone.and_then(|name| name.parse().ok());
+        }
+        Ok(())
     }
 
     /// The care that the person addressed needs because of any of their talks. A check-in answers no line, so it can't

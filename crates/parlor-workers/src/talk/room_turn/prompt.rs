@@ -7,7 +7,6 @@ use crate::talk::answer::PreparedAnswer;
 use crate::talk::history::{HistoryReader, HistorySpan, WitnessedLines};
 use crate::turn::{TurnContext, character_at, chat_model};
 use parlor_engine::rooms::{Hearers, Meanwhile, RoomRules};
-use parlor_model::prompt::lore_for;
 use parlor_model::room::{Privacy, Room, RoomLine, RoomTurn, RoomTurnKind};
 use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, Quote, Tact};
 use parlor_ports::PortResult;
@@ -117,7 +116,7 @@ impl TurnWriter<'_> {
             is_gossip_about_person: true,
             ..Prompt::new(context.me.clone(), Purpose::Gossip(quote), dice)
         };
-        prompt.lore = lore_for(&prompt);
+        prompt.add_card();
         Ok(Some((PreparedAnswer::new(runtime, prompt), Privacy::Open)))
     }
 }

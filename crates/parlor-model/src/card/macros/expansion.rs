@@ -1,0 +1,253 @@
+//! Replaces the macros of one text with their values.
+
+use super::meaning::{Macro, VariableUse, dice};
+use super::syntax::{MacroSpan, MacroTag, MacroText};
+use super::variables::{PartVariables, is_true};
+use super::{MacroValues, cut, room_for};
+use crate::dice::Roll;
+use chrono::FixedOffset;
+use unicode_segmentation::UnicodeSegmentation;
+
+/// Maximum nesting depth of macros that are expanded.
+const DEPTH_MAX: usize = 32;
+const LINE_ENDS: [char; 2] = ['\n', '\r'];
+
+pub(super) struct MacroExpansion<'a> {
+    values: &'a MacroValues,
+    part: &'a str,
+    original: Option<&'a str>,
+    source: &'a MacroText<'a>,
+    roll: Roll,
+    depth: usize,
+    /// How many more bytes may be written. It bounds the work, however often variables are doubled.
+    room: usize,
+    /// Whether line endings are dropped until other text follows.
+    trims: bool,
+    pub(super) variables: PartVariables<'a>,
+    pub(super) out: String,
+}
+
+impl<'a> MacroExpansion<'a> {
+    pub(super) fn run(
+        values: &'a MacroValues,
+        part: &'a str,
+        source: &'a MacroText<'a>,
+        original: Option<&'a str>,
+    ) -> Self {
+        let mut expansion = Self {
+            values,
+            part,
+            original,
+            source,
+            roll: values.dice.roll(&format!("card/{part}")),
+            depth: 0,
+            room: room_for(part, source.text),
+            trims: false,
+            variables: PartVariables::new(
+                values.shared.as_ref().map(|shared| &shared.variables),
+                part,
+            ),
+            out: String::with_capacity(source.text.len()),
+        };
+        expansion.write(&(0..source.text.len()));
+        expansion
+    }
+
+    fn write(&mut self, span: &MacroSpan) {
+        let mut at = span.start;
+        while at < span.end && self.room > 0 {
+            let rest = &self.source.text[at..span.end];
+            let plain = rest.find(['{', '<']).unwrap_or(rest.len());
+            if plain > 0 {
+                self.push(&rest[..plain]);
+                at += plain;
+            } else if let Some((length, name)) = self.name_tag(rest) {
+                self.push(name);
+                at += length;
+            } else if let Some(end) = self.write_macro_at(at, span.end) {
+                at = end;
+            } else {
+                // Not a macro after all, so keep it as text. Its arguments may still contain macros.
+                self.push(&rest[..1]);
+                at += 1;
+            }
+        }
+    }
+
+    fn push(&mut self, mut text: &str) {
+        text = cut(text, self.room);
+        self.room = self.room.saturating_sub(text.len().max(1));
+        if self.trims {
+            text = text.trim_start_matches(LINE_ENDS);
+            self.trims = text.is_empty();
+        }
+        self.out.push_str(text);
+    }
+
+    /// Returns what `write` writes, instead of adding it to the result.
+    fn capture(&mut self, write: impl FnOnce(&mut Self)) -> String {
+        let outer = std::mem::take(&mut self.out);
+        let trims = std::mem::take(&mut self.trims);
+        write(self);
+        self.trims = trims;
+        std::mem::replace(&mut self.out, outer)
+    }
+
+    /// Expands an argument, without the space that is written around it.
+    fn argument(&mut self, span: &MacroSpan) -> String {
+        self.capture(|inner| inner.write(&inner.source.trim(span)))
+    }
+
+    /// Matches `<USER>`, `<BOT>` or `<CHAR>` at the start of `rest`; returns its length and the name.
+    fn name_tag(&self, rest: &str) -> Option<(usize, &'a str)> {
+        let names = [
+            ("<user>", &self.values.other),
+            ("<bot>", &self.values.me),
+            ("<char>", &self.values.me),
+        ];
+        names.into_iter().find_map(|(tag, name)| {
+            let is_there = rest.get(..tag.len())?.eq_ignore_ascii_case(tag);
+            is_there.then_some((tag.len(), name.as_str()))
+        })
+    }
+
+    /// Expands the macro that begins at `start`, if a known one does and ends by `limit`. Returns its end.
+    fn write_macro_at(&mut self, start: usize, limit: usize) -> Option<usize> {
+        let tag = self.source.tag_at(start)?;
+        let end = self.source.end_of(&tag);
+        if end > limit || self.depth == DEPTH_MAX {
+            return None;
+        }
+
+        let meaning = self.source.meaning(&tag)?;
+        self.depth += 1;
+        self.write_macro(meaning, &tag);
+        self.depth -= 1;
+        Some(end)
+    }
+
+    fn write_macro(&mut self, meaning: Macro, tag: &MacroTag) {
+        let values = self.values;
+        let shared = values.shared.as_deref();
+        let text: &str = match meaning {
+            Macro::Group if !values.group.is_empty() => &values.group,
+            Macro::Character | Macro::Group => &values.me,
+            Macro::Person => &values.other,
+            Macro::Persona => &values.persona,
+            Macro::Original => self.original.unwrap_or_default(),
+            Macro::Part(part) => shared
+                .filter(|_| part != self.part)
+                .and_then(|shared| shared.parts.get(part))
+                .map_or("", String::as_str),
+            Macro::Outlet(name) => {
+                let name = self.argument(&name);
+                shared
+                    .and_then(|shared| shared.outlets.get(&name))
+                    .map_or("", |lore| lore.trim_end())
+            }
+            Macro::Repeated(text, count) => &text.repeat(count.into()),
+            Macro::Trim => {
+                self.out
+                    .truncate(self.out.trim_end_matches(LINE_ENDS).len());
+                self.trims = true;
+                ""
+            }
+            Macro::Trimmed(text) => &self.block(&text, tag),
+            Macro::Time { format, offset } => &self.moment(format, offset, "now"),
+            Macro::Date { format } => &self.moment(format, None, "today"),
+            Macro::Random(options) => {
+                let index = self.roll.below(options.len());
+                &self.option(&options[index])
+            }
+            Macro::Pick(options) => {
+                let label = format!("card/pick/{}/{}", self.part, tag.span.start + 2);
+                &self.option(&options[values.lasting.roll(&label).below(options.len())])
+            }
+            Macro::Roll(formula) => &self.roll_dice(&formula).unwrap_or_default(),
+            Macro::Reverse(text) => &String::from_iter(self.argument(&text).graphemes(true).rev()),
+            Macro::If {
+                condition,
+                then,
+                otherwise,
+            } => {
+                let chosen = if self.holds(&condition, tag) {
+                    then
+                } else {
+                    otherwise.unwrap_or_default()
+                };
+                &self.block(&chosen, tag)
+            }
+            Macro::Variable(variable) => &self.use_variable(&variable),
+            Macro::Nothing | Macro::Unsupported => "",
+        };
+        self.push(text);
+    }
+
+    fn moment(&self, format: &str, offset: Option<FixedOffset>, unknown: &str) -> String {
+        match self.values.at {
+            Some(at) => at
+                .with_timezone(&offset.unwrap_or(*at.offset()))
+                .format(format)
+                .to_string(),
+            None => unknown.to_owned(),
+        }
+    }
+
+    fn option(&mut self, option: &MacroSpan) -> String {
+        self.argument(option).replace("\\,", ",")
+    }
+
+    /// `6` or `d6` is one six-sided die, `2d6+3` the sum of two plus three.
+    fn roll_dice(&mut self, formula: &MacroSpan) -> Option<String> {
+        let (count, sides, more) = dice(&self.argument(formula))?;
+        let rolls = (0..count).map(|_| self.roll.below(sides as usize) as u64 + 1);
+        let sum = i64::try_from(rolls.sum::<u64>()).unwrap_or(i64::MAX);
+        Some(sum.saturating_add(more).to_string())
+    }
+
+    fn holds(&mut self, condition: &MacroSpan, tag: &MacroTag) -> bool {
+        let is_negated = self.source.get(condition).starts_with('!');
+        let condition = self
+            .source
+            .trim(&(condition.start + usize::from(is_negated)..condition.end));
+        let value = match self.source.named_by(&condition) {
+            Some(meaning) => self.capture(|inner| inner.write_macro(meaning, tag)),
+            None => self.argument(&condition),
+        };
+        is_true(&value) != is_negated
+    }
+
+    /// Expands a block. The space around it and the indentation of its first row only lay out the source.
+    fn block(&mut self, body: &MacroSpan, tag: &MacroTag) -> String {
+        let text = self.capture(|inner| inner.write(body));
+        if tag.keeps_space {
+            return text;
+        }
+
+        let first = text
+            .lines()
+            .find(|row| !row.trim().is_empty())
+            .unwrap_or_default();
+        let indent = &first[..first.len() - first.trim_start().len()];
+        text.trim()
+            .split_inclusive('\n')
+            .map(|row| row.strip_prefix(indent).unwrap_or(row))
+            .collect()
+    }
+
+    fn use_variable(&mut self, variable: &VariableUse) -> String {
+        let key = (variable.scope, self.argument(&variable.name));
+        let operand = self.argument(&variable.operand);
+
+        // An operation may copy the old value without writing it.
+        let old_bytes = self
+            .variables
+            .value(&key, variable.operation)
+            .map_or(0, str::len);
+        self.room = self.room.saturating_sub(old_bytes);
+        if self.room == 0 {
+            return String::new();
+        }
+        self.variables.apply(key, variable.operation, &operand)
+    }
+}

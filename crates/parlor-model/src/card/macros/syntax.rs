@@ -1,0 +1,238 @@
+//! Finds the macros in a text, with their names, arguments and closing tags.
+
+use super::cut;
+use crate::card::limits::TEXT_BYTES_MAX;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Maximum length of a macro's name, in bytes.
+const NAME_BYTES_MAX: usize = 40;
+pub(super) const COMMENT: &str = "//";
+
+/// Offsets into a [`MacroText`].
+pub(super) type MacroSpan = Range<usize>;
+
+pub(super) struct MacroText<'a> {
+    pub(super) text: &'a str,
+    ends: Vec<(usize, usize)>,
+    /// By the offset of the opening tag.
+    blocks: BTreeMap<usize, MacroBlock>,
+}
+
+/// One pair of double braces.
+pub(super) struct MacroTag {
+    /// Includes the braces.
+    pub(super) span: MacroSpan,
+    /// What is between them, without the space around it.
+    pub(super) inner: MacroSpan,
+    /// In lower case.
+    pub(super) name: String,
+    /// What follows the name and its `:`, `::` or space.
+    pub(super) argument: Option<MacroSpan>,
+    /// `{{#if ..}}` keeps the white space of its block.
+    pub(super) keeps_space: bool,
+}
+
+/// The text between a tag and its closing tag.
+#[derive(Clone)]
+pub(super) struct MacroBlock {
+    pub(super) body: MacroSpan,
+    /// What follows `{{else}}`.
+    pub(super) otherwise: Option<MacroSpan>,
+    pub(super) closing: MacroSpan,
+}
+
+/// A tag whose closing tag has not been found yet.
+struct OpenBlock {
+    opening: MacroSpan,
+    divider: Option<MacroSpan>,
+}
+
+impl<'a> MacroText<'a> {
+    pub(super) fn of(text: &'a str) -> Self {
+        let text = cut(text, TEXT_BYTES_MAX);
+        let mut parsed = Self {
+            text,
+            ends: ends(text),
+            blocks: BTreeMap::new(),
+        };
+        parsed.blocks = parsed.find_blocks();
+        parsed
+    }
+
+    pub(super) fn get(&self, span: &MacroSpan) -> &'a str {
+        &self.text[span.clone()]
+    }
+
+    /// All tags, including those inside others.
+    pub(super) fn tags(&self) -> impl Iterator<Item = MacroTag> {
+        self.ends
+            .iter()
+            .map(|(start, close)| self.tag(*start, *close))
+    }
+
+    pub(super) fn tag_at(&self, start: usize) -> Option<MacroTag> {
+        Some(self.tag(start, self.close(start)?))
+    }
+
+    pub(super) fn block_of(&self, tag: &MacroTag) -> Option<&MacroBlock> {
+        self.blocks.get(&tag.span.start)
+    }
+
+    /// Where a macro ends, including its block.
+    pub(super) fn end_of(&self, tag: &MacroTag) -> usize {
+        self.block_of(tag)
+            .map_or(tag.span.end, |block| block.closing.end)
+    }
+
+    pub(super) fn trim(&self, span: &MacroSpan) -> MacroSpan {
+        let rest = self.get(span).trim_start();
+        let start = span.end - rest.len();
+        start..start + rest.trim_end().len()
+    }
+
+    /// Splits at each separator that is neither escaped nor inside a macro. The result is never empty.
+    pub(super) fn split(&self, span: &MacroSpan, separator: &str) -> Vec<MacroSpan> {
+        let bytes = &self.text.as_bytes()[..span.end];
+        let mut parts = Vec::new();
+        let mut start = span.start;
+        let mut at = start;
+
+        while at < span.end {
+            match bytes[at] {
+                b'{' if let Some(close) = self.close(at) => at = close + 2,
+                b'\\' if bytes.get(at + 1) != Some(&b'{') => at += 2,
+                _ if bytes[at..].starts_with(separator.as_bytes()) => {
+                    parts.push(start..at);
+                    at += separator.len();
+                    start = at;
+                }
+                _ => at += 1,
+            }
+        }
+        parts.push(start..span.end);
+        parts
+    }
+
+    /// The first argument, and all that follows its `::`.
+    pub(super) fn split_first(&self, span: &MacroSpan) -> (MacroSpan, Option<MacroSpan>) {
+        let parts = self.split(span, "::");
+        (
+            self.trim(&parts[0]),
+            parts.get(1).map(|second| second.start..span.end),
+        )
+    }
+
+    fn close(&self, start: usize) -> Option<usize> {
+        let found = self.ends.binary_search_by_key(&start, |(start, _)| *start);
+        found.ok().map(|index| self.ends[index].1)
+    }
+
+    fn tag(&self, start: usize, close: usize) -> MacroTag {
+        let inner = self.trim(&(start + 2..close));
+        let text = self.get(&inner);
+        let keeps_space = text.starts_with('#');
+        let text = &text[usize::from(keeps_space)..];
+
+        // Search only the first few bytes: a text of nothing but braces has many macro starts.
+        let name = match text.strip_prefix(COMMENT) {
+            Some("/") => text,
+            Some(_) => COMMENT,
+            None => cut(text, NAME_BYTES_MAX)
+                .split(|c: char| c == ':' || c.is_whitespace())
+                .next()
+                .unwrap_or_default(),
+        };
+        let rest = text[name.len()..].trim_start();
+        let argument = rest
+            .strip_prefix("::")
+            .or_else(|| rest.strip_prefix(':'))
+            .unwrap_or(rest);
+
+        MacroTag {
+            span: start..close + 2,
+            name: name.to_ascii_lowercase(),
+            argument: (!rest.is_empty()).then(|| inner.end - argument.len()..inner.end),
+            keeps_space,
+            inner,
+        }
+    }
+
+    /// True for a tag that lacks its last argument, which a block can supply.
+    fn may_open(&self, tag: &MacroTag) -> bool {
+        match (tag.name.as_str(), &tag.argument) {
+            (COMMENT | "trim" | "reverse", None) => true,
+            ("if" | "setvar" | "addvar" | "setglobalvar" | "addglobalvar", Some(argument)) => {
+                self.split_first(argument).1.is_none()
+            }
+            _ => false,
+        }
+    }
+
+    fn find_blocks(&self) -> BTreeMap<usize, MacroBlock> {
+        let mut blocks = BTreeMap::new();
+        let mut open: BTreeMap<String, Vec<OpenBlock>> = BTreeMap::new();
+
+        for tag in self.tags() {
+            if self.may_open(&tag) {
+                open.entry(tag.name).or_default().push(OpenBlock {
+                    opening: tag.span,
+                    divider: None,
+                });
+                continue;
+            }
+            if tag.argument.is_some() {
+                continue;
+            }
+
+            let is_before = |block: &mut OpenBlock| {
+                block.divider.as_ref().unwrap_or(&block.opening).end <= tag.span.start
+            };
+            if tag.name == "else"
+                && let Some(block) = open.get_mut("if").and_then(|all| all.last_mut())
+                && is_before(block)
+            {
+                block.divider.get_or_insert(tag.span);
+            } else if let Some(name) = tag.name.strip_prefix('/')
+                && let Some(block) = open.get_mut(name).and_then(|all| all.pop_if(is_before))
+            {
+                blocks.insert(block.opening.start, block.closed_by(tag.span));
+            }
+        }
+        blocks
+    }
+}
+
+impl OpenBlock {
+    fn closed_by(self, closing: MacroSpan) -> MacroBlock {
+        MacroBlock {
+            body: self.opening.end..self.divider.as_ref().unwrap_or(&closing).start,
+            otherwise: self.divider.map(|divider| divider.end..closing.start),
+            closing,
+        }
+    }
+}
+
+/// The offsets of each `{{` and its matching `}}`, sorted by start; one pass over the text.
+pub(super) fn ends(text: &str) -> Vec<(usize, usize)> {
+    let bytes = text.as_bytes();
+    let mut open = Vec::new();
+    let mut pairs = Vec::new();
+    let mut at = 0;
+    while at + 1 < bytes.len() {
+        match &bytes[at..at + 2] {
+            // In `{{{char}}}`, the outer braces are text.
+            b"{{" if bytes.get(at + 2) != Some(&b'{') => {
+                open.push(at);
+                at += 2;
+            }
+            b"}}" => {
+                pairs.extend(open.pop().map(|start| (start, at)));
+                at += 2;
+            }
+            _ => at += 1,
+        }
+    }
+    pairs.sort_unstable();
+    pairs
+}
