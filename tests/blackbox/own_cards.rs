@@ -69,15 +69,14 @@ async fn an_editor_gets_the_cards_own_text_and_changes_only_what_differs() {
     ask(Method::PATCH, orla, same).await.expect(200);
     assert_eq!(download().await.text, before);
 
-    let entry =
-        json!({ "key": ["gull"], "content": "Gulls steal chips.", "sticky": 2, "cooldown": 3 });
+    let entry = json!({ "key": ["gull"], "content": "Gulls steal chips.", "sticky": 2, "vectorized": true });
     let book = ask(
         Method::POST,
         "/api/characters/read-lorebook",
         json!({ "entries": { "0": entry } }),
     );
     let book = book.await.expect(200);
-    assert!(book["warnings"].to_string().contains("cooldown"), "{book}");
+    assert!(book["warnings"].to_string().contains("vectors"), "{book}");
 
     text["lore"] = book["entries"].clone();
     text["scenario"] = json!("{{char}} mends a net.");

@@ -65,6 +65,8 @@ fn lore_comes_up_when_its_keys_are_said_and_only_for_its_character() {
             .prompt
             .memory
             .iter()
+            .rev()
+            .take(2)
             .any(|line| line.text.contains("table"));
         let lore: Vec<_> = asked
             .prompt

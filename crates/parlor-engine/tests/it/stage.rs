@@ -58,6 +58,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
             window: 5,
             recall: 0,
             tokens_max: None,
+            lore_scan_depth: None,
             people: Default::default(),
         },
         mechanics: serde_json::from_value(mechanics).unwrap(),

@@ -91,6 +91,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
             shards: 1,
         },
         memory: Memory {
+            lore_scan_depth: None,
             window: 5,
             recall: 0,
             tokens_max: None,

@@ -35,7 +35,7 @@ pub const LORE_NAMED_KEYS_MAX: usize = 100;
 /// Largest regular expression, compiled, in bytes.
 pub const LORE_PATTERN_BYTES_MAX: usize = 64 << 10;
 /// Maximum bytes of a conversation searched for keys, counted from its end.
-pub const SCAN_BYTES_MAX: usize = 32 << 10;
+pub const SCAN_BYTES_MAX: usize = 64 << 10;
 /// Maximum bytes of lore entries searched for the keys of other entries.
 pub const RECURSION_BYTES_MAX: usize = 128 << 10;
 /// Maximum bytes of a conversation searched by each regular expression, counted from its end.

@@ -2,8 +2,9 @@
 
 use super::{Prompt, Purpose};
 use crate::card::limits::LORE_TOKENS_MAX;
-use crate::card::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, active};
+use crate::card::lore::{ActiveEntry, Book, Lore, LoreContext, LorePlace, LoreTrigger, active};
 use crate::card::{CardFields, MacroValues, trimmed};
+use crate::chat_task::ChatTask;
 
 impl MacroValues {
     /// The macro values for the line that `prompt` asks for.
@@ -50,7 +51,7 @@ impl Prompt {
         let fields = card.fields();
         let mut filling = MacroValues::of(self);
         let entries = match &fields.book {
-            Some(book) => active_entries(book, self, &filling),
+            Some(book) => active_entries(book, fields, self, &filling),
             None => Vec::new(),
         };
 
@@ -140,14 +141,15 @@ fn lore_of(entries: &[ActiveEntry<'_>], filling: &mut MacroValues) -> Vec<Lore> 
 
 fn active_entries<'b>(
     book: &'b Book,
+    fields: &CardFields,
     prompt: &Prompt,
     filling: &MacroValues,
 ) -> Vec<ActiveEntry<'b>> {
-    // The topic counts as the first line of the conversation.
-    let topic = prompt.topic.iter().map(|topic| ("", topic.as_str()));
-    let said = prompt.memory.iter();
-    let said = said.map(|line| (line.from.as_str(), line.text.as_str()));
-    let (speakers, lines): (Vec<&str>, Vec<&str>) = topic.chain(said).unzip();
+    let (speakers, lines): (Vec<&str>, Vec<&str>) = prompt
+        .memory
+        .iter()
+        .map(|line| (line.from.as_str(), line.text.as_str()))
+        .unzip();
 
     let in_group = prompt.present.len() > 2;
     let is_mine = prompt.present.first() == Some(&prompt.speaker.name);
@@ -166,6 +168,22 @@ fn active_entries<'b>(
     let talk = LoreContext {
         lines: &lines,
         speakers: &speakers,
+        me: &prompt.speaker.name,
+        topic: prompt.topic.as_deref().unwrap_or_default(),
+        sources: [
+            &filling.persona,
+            &fields.description,
+            &fields.personality,
+            fields.depth_prompt.as_ref().map_or("", |note| &note.text),
+            &fields.scenario,
+            &fields.creator_notes,
+        ],
+        trigger: match &prompt.chat {
+            Some(chat) if chat.task == ChatTask::Continue => LoreTrigger::Continuation,
+            Some(chat) if chat.is_rewrite => LoreTrigger::AnotherAnswer,
+            _ => LoreTrigger::Answer,
+        },
+        scan_depth: prompt.setting.lore_scan_depth,
         said: all_said / prompt.present.len().max(2) as u32,
         all_said,
         greeting,

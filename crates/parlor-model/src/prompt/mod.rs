@@ -112,6 +112,8 @@ pub struct PromptNarration {
 #[derive(Debug, Clone, Default)]
 pub struct ChatPrompt {
     pub task: ChatTask,
+    /// True if the line exists already, and is written again or continued.
+    pub is_rewrite: bool,
     /// True if the line is stored in a talk, where it can be continued and older lines are recalled.
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.

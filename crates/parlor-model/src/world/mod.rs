@@ -352,6 +352,7 @@ impl World {
             world: self.name.to_string(),
             title: self.title.clone(),
             about: self.about.clone(),
+            lore_scan_depth: self.memory.lore_scan_depth,
         });
         self
     }
@@ -455,4 +456,6 @@ pub struct Setting {
     pub world: String,
     pub title: String,
     pub about: String,
+    /// See [`Memory::lore_scan_depth`].
+    pub lore_scan_depth: Option<u32>,
 }

@@ -143,6 +143,9 @@ pub struct Settings {
     /// The maximum number of tokens that memories take in a prompt, in any world. If neither this nor a context size is
     /// set, they take about 3,500.
     pub memory_tokens_max: Option<u32>,
+    /// How many of the latest lines are searched for a lorebook's keys, unless the book or its world says. If it is not
+    /// set, it is 2.
+    pub lore_scan_depth: Option<u32>,
     /// Directory for the SQLite database and the server's other files.
     pub data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
@@ -561,6 +564,7 @@ impl Settings {
             llm_keys: Vec::new(),
             embeddings: None,
             memory_tokens_max: None,
+            lore_scan_depth: None,
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
                 lm_studio: "http://127.0.0.1:1234/v1".into(),
@@ -698,6 +702,7 @@ impl Layer {
             | "llm_calls_per_day_max"
             | "llm_tokens_per_day_max"
             | "memory_tokens_max"
+            | "lore_scan_depth"
             | "llm_concurrency_max" => value.parse::<u64>().ok().map(Value::from),
             "limits.cost_per_person_day"
             | "llm_temperature"

@@ -52,6 +52,7 @@ fn ross() -> Arc<Character> {
 pub(super) fn reply() -> Prompt {
     Prompt {
         setting: Arc::new(Setting {
+            lore_scan_depth: None,
             world: "friends".to_owned(),
             title: "Central Perk".to_owned(),
             about: "Four friends who can't let a remark go.".to_owned(),

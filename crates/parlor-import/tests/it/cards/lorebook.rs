@@ -28,7 +28,7 @@ pub(super) fn with_book(entries: Value, book: Value) -> Card {
     card(&json)
 }
 
-fn found(card: &Card, lines: &[&str]) -> Vec<String> {
+pub(super) fn found(card: &Card, lines: &[&str]) -> Vec<String> {
     let talk = LoreContext {
         lines,
         ..LoreContext::default()
@@ -321,7 +321,7 @@ fn the_topic_activates_lore_before_anything_is_said() {
 }
 
 /// An entry as SillyTavern writes it into cards, with these settings.
-fn sillytavern(keys: &Value, content: &str, settings: &Value) -> Value {
+pub(super) fn sillytavern(keys: &Value, content: &str, settings: &Value) -> Value {
     let mut entry = json!({
         "keys": keys, "secondary_keys": [], "content": content, "constant": false, "selective": true,
         "use_regex": true, "position": "after_char",
@@ -376,7 +376,7 @@ fn whole_words_are_not_found_within_others() {
     let card = with_book(
         json!([
             sillytavern(&json!(["AI", "灯塔"]), "whole", &json!({ "match_whole_words": true })),
-            sillytavern(&json!(["AI"]), "part", &json!({})),
+            sillytavern(&json!(["AI"]), "part", &json!({ "match_whole_words": false })),
             { "keys": ["ai"], "content": "@@match_full_word\nrisu" },
         ]),
         json!({}),
@@ -560,7 +560,7 @@ fn unreachable_entries_and_unsupported_settings_get_warnings() {
         json!([
             { "content": "A", "name": "Lost" },
             { "keys": ["  "], "content": "B" },
-            sillytavern(&json!(["x"]), "C", &json!({ "cooldown": 3 })),
+            sillytavern(&json!(["x"]), "C", &json!({ "vectorized": true })),
         ]),
         json!({}),
     );
@@ -570,7 +570,7 @@ fn unreachable_entries_and_unsupported_settings_get_warnings() {
         "{notes}"
     );
     assert!(
-        notes.contains("cooldown of lore entries is not supported"),
+        notes.contains("vectors of lore entries is not supported"),
         "{notes}"
     );
 }

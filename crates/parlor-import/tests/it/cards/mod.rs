@@ -5,6 +5,7 @@ mod export;
 mod files;
 mod foreign;
 mod hostile;
+mod lore_defaults;
 mod lorebook;
 mod macros;
 mod reading;

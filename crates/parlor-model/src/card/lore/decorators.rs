@@ -9,6 +9,8 @@ use crate::card::limits::LORE_WRITTEN_KEYS_MAX;
 pub struct Decorators {
     /// True when there are any, known or not.
     pub any: bool,
+    /// True if one was ignored, and had no usable fallback.
+    pub has_unknown: bool,
     /// Inactive until the character has said this many lines.
     pub only_after: Option<u32>,
     /// Active only when the character's line count is a multiple of this; never 0.
@@ -50,6 +52,7 @@ impl Decorators {
             if let Some(fallback) = trimmed.strip_prefix("@@@") {
                 understood = understood || parser.take(fallback);
             } else if let Some(decorator) = trimmed.strip_prefix("@@") {
+                parser.decorators.has_unknown |= !understood;
                 understood = parser.take(decorator);
             } else {
                 rest.push_str(line);
@@ -61,6 +64,7 @@ impl Decorators {
         if !parser.decorators.any {
             return (Self::default(), content.to_owned());
         }
+        parser.decorators.has_unknown |= !understood;
         parser.decorators.place = parser.position.or(parser.depth.map(LorePlace::Depth));
         (parser.decorators, rest.trim().to_owned())
     }

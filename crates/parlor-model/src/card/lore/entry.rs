@@ -2,32 +2,50 @@
 
 use super::decorators::{Decorators, comma_separated};
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
-use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns};
-use super::{Book, LorePlace, LoreRole, named_entries};
+use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns, WholeWords};
+use super::unused::UnusedSettings;
+use super::{LorePlace, LoreRole};
 use crate::card::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use crate::card::members::{Members, count, number, truth};
-use std::collections::BTreeMap;
 
 /// SillyTavern's default depth for an entry that specifies none.
 const DEPTH: u32 = 4;
 /// Default weight of an entry in its group.
 const WEIGHT: f64 = 100.0;
 const OUTLET_POSITION: &str = "7";
+const TRIGGERS_MAX: usize = 16;
 const GROUPS_MAX: usize = 8;
 /// How many words of its content serve as the title of an unnamed entry.
 const TITLE_WORDS: usize = 4;
-/// Settings of SillyTavern entries that Parlor ignores.
-const UNUSED: [(&str, &str); 9] = [
-    ("cooldown", "cooldown"),
-    ("vectorized", "vectors"),
-    ("character_filter", "a filter of characters"),
-    ("match_persona_description", "a search in the persona"),
-    ("match_character_description", "a search in the description"),
-    ("match_character_personality", "a search in the personality"),
-    ("match_character_depth_prompt", "a search in the note"),
-    ("match_scenario", "a search in the scenario"),
-    ("match_creator_notes", "a search in the creator's notes"),
+/// The settings that make an entry search further texts, in the order of [`super::LoreContext::sources`].
+pub(super) const SOURCES: [&str; 6] = [
+    "match_persona_description",
+    "match_character_description",
+    "match_character_personality",
+    "match_character_depth_prompt",
+    "match_scenario",
+    "match_creator_notes",
 ];
+
+/// The kind of answer that a prompt asks for.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub enum LoreTrigger {
+    #[default]
+    Answer,
+    AnotherAnswer,
+    Continuation,
+}
+
+impl LoreTrigger {
+    fn read(name: &str) -> Option<Self> {
+        match name {
+            "normal" => Some(Self::Answer),
+            "swipe" | "regenerate" => Some(Self::AnotherAnswer),
+            "continue" => Some(Self::Continuation),
+            _ => None,
+        }
+    }
+}
 
 /// Which of the secondary keys must match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -79,12 +97,21 @@ pub struct LoreEntry {
     pub scan_depth: Option<u32>,
     /// Stays active for this many lines.
     pub sticky: u32,
+    /// Can't be activated again for this many lines after that.
+    pub cooldown: u32,
+    /// The only kinds of answer that it is active for; `None` = all.
+    pub triggers: Option<Vec<LoreTrigger>>,
+    /// It gives way to the entries of its group that match more keys.
+    pub is_scored: bool,
+    /// Whether each of [`SOURCES`] is searched.
+    pub(super) sources: [bool; SOURCES.len()],
+    pub(super) is_of_sillytavern: bool,
     /// Inactive until this many lines have been said.
     pub delay: u32,
     /// The content of other entries can activate it.
     pub found_in_lore: bool,
-    /// Only the content of other entries can activate it.
-    pub only_in_lore: bool,
+    /// It is considered only once another entry is active.
+    pub waits_for_recursion: bool,
     /// Its content can activate other entries.
     pub brings_up: bool,
     /// Included however small the budget is.
@@ -98,9 +125,9 @@ pub struct LoreEntry {
 }
 
 /// An entry's settings: its own fields, and those that SillyTavern keeps in its extensions.
-struct EntrySettings<'a> {
+pub(super) struct EntrySettings<'a> {
     entry: &'a Members,
-    extensions: Members,
+    pub(super) extensions: Members,
 }
 
 impl EntrySettings<'_> {
@@ -114,7 +141,7 @@ impl EntrySettings<'_> {
         }
     }
 
-    fn extension(&self, key: &str) -> String {
+    pub(super) fn extension(&self, key: &str) -> String {
         if self.extensions.is_empty() {
             return String::new();
         }
@@ -136,7 +163,7 @@ impl EntrySettings<'_> {
         number(&self.text(key))
     }
 
-    fn count(&self, key: &str) -> Option<u32> {
+    pub(super) fn count(&self, key: &str) -> Option<u32> {
         count(&self.text(key))
     }
 
@@ -173,11 +200,14 @@ impl EntrySettings<'_> {
     }
 
     /// How the entry's keys are matched. `whole_words` is the book's default.
-    fn key_style(&self, decorators: &Decorators, whole_words: bool) -> KeyStyle {
+    fn key_style(&self, decorators: &Decorators, whole_words: Option<bool>) -> KeyStyle {
         let is_regex = self.entry.flag("use_regex").unwrap_or(false);
         // SillyTavern sets `use_regex` on every entry, but only keys between slashes are patterns.
         let is_sillytavern = is_of_sillytavern(&self.extensions);
-        let whole = self.flag("match_whole_words");
+        let whole = decorators
+            .whole_words
+            .or(self.flag("match_whole_words"))
+            .or(whole_words);
         KeyStyle {
             patterns: match (is_sillytavern, is_regex) {
                 (true, _) => Patterns::Delimited,
@@ -185,8 +215,22 @@ impl EntrySettings<'_> {
                 (false, false) => Patterns::None,
             },
             exact: self.flag("case_sensitive").unwrap_or(false),
-            whole: decorators.whole_words.or(whole).unwrap_or(whole_words),
+            whole: match whole.unwrap_or(is_sillytavern) {
+                false => WholeWords::No,
+                true if is_sillytavern => WholeWords::InLatin,
+                true => WholeWords::Yes,
+            },
         }
+    }
+
+    fn triggers(&self) -> Option<Vec<LoreTrigger>> {
+        let names = self.extensions.texts("triggers", TRIGGERS_MAX);
+        (!names.is_empty()).then(|| {
+            names
+                .iter()
+                .filter_map(|name| LoreTrigger::read(name))
+                .collect()
+        })
     }
 
     fn weight(&self) -> Option<f64> {
@@ -200,7 +244,7 @@ impl LoreEntry {
     pub(super) fn read(
         number: usize,
         object: &Members,
-        whole_words: bool,
+        whole_words: Option<bool>,
         keys: &mut KeysBuilder,
         unused: &mut UnusedSettings,
     ) -> Self {
@@ -252,9 +296,14 @@ impl LoreEntry {
             weight: settings.weight(),
             scan_depth: settings.count("scan_depth"),
             sticky: settings.count("sticky").unwrap_or(0),
+            cooldown: settings.count("cooldown").unwrap_or(0),
+            triggers: settings.triggers(),
+            is_scored: flag("use_group_scoring"),
+            sources: SOURCES.map(flag),
+            is_of_sillytavern: is_of_sillytavern(&settings.extensions),
             delay: settings.count("delay").unwrap_or(0),
             found_in_lore: !flag("exclude_recursion"),
-            only_in_lore: flag("delay_until_recursion"),
+            waits_for_recursion: flag("delay_until_recursion"),
             brings_up: !flag("prevent_recursion"),
             ignores_budget: flag("ignore_budget"),
             decorators,
@@ -289,62 +338,14 @@ impl LoreEntry {
         }
     }
 
+    /// For how many lines an activation has an effect on later prompts.
+    pub(super) fn timed_lines(&self) -> u32 {
+        self.sticky.saturating_add(self.cooldown)
+    }
+
     /// False if nothing can activate the entry.
-    fn can_be_activated(&self) -> bool {
+    pub(super) fn can_be_activated(&self) -> bool {
         self.constant || self.decorators.activate || !self.keys.is_empty()
-    }
-}
-
-/// Collects the entries and settings of a book that are not used.
-#[derive(Debug, Default)]
-pub(super) struct UnusedSettings {
-    /// Entries without a usable key.
-    silent: Vec<String>,
-    /// Settings, and how many entries have them.
-    settings: BTreeMap<&'static str, usize>,
-}
-
-impl UnusedSettings {
-    fn look_at(&mut self, entry: &LoreEntry, settings: &EntrySettings<'_>) {
-        if !entry.enabled || entry.content.trim().is_empty() {
-            return;
-        }
-        if !entry.can_be_activated() {
-            self.silent.push(entry.title());
-        }
-        if settings.extensions.is_empty() {
-            return;
-        }
-        for (key, what) in UNUSED {
-            let value = settings.extension(key);
-            let is_listed = || settings.extensions.names().any(|name| name == key);
-            if !matches!(value.as_str(), "" | "false" | "0") || is_listed() {
-                *self.settings.entry(what).or_default() += 1;
-            }
-        }
-    }
-
-    pub(super) fn report(self, book: &Book, warnings: &mut Vec<String>) {
-        if !self.silent.is_empty() {
-            warnings.push(format!(
-                "{} without a usable key: nothing activates {}",
-                named_entries(&self.silent),
-                if self.silent.len() == 1 { "it" } else { "them" }
-            ));
-        }
-        let waiting = book.entries.iter().filter(|entry| entry.only_in_lore);
-        let waiting: Vec<String> = waiting.map(LoreEntry::title).collect();
-        if !book.recursive && !waiting.is_empty() {
-            warnings.push(format!(
-                "{} only activated by other entries, but this book has no recursive_scanning",
-                named_entries(&waiting)
-            ));
-        }
-        for (what, count) in self.settings {
-            warnings.push(format!(
-                "{what} of lore entries is not supported; entries that are used without it: {count}"
-            ));
-        }
     }
 }
 

@@ -5,7 +5,7 @@ use serde_json::json;
 
 /// SillyTavern's entry settings: the name in its own files, and the name in the `extensions` of an entry in its
 /// cards.
-pub(super) const SILLYTAVERN: [(&str, &str); 29] = [
+pub(super) const SILLYTAVERN: [(&str, &str); 31] = [
     ("position", "position"),
     ("depth", "depth"),
     ("role", "role"),
@@ -33,6 +33,8 @@ pub(super) const SILLYTAVERN: [(&str, &str); 29] = [
     ("triggers", "triggers"),
     ("matchPersonaDescription", "match_persona_description"),
     ("matchCharacterDescription", "match_character_description"),
+    ("matchCharacterPersonality", "match_character_personality"),
+    ("matchCharacterDepthPrompt", "match_character_depth_prompt"),
     ("matchScenario", "match_scenario"),
     ("matchCreatorNotes", "match_creator_notes"),
 ];
@@ -167,6 +169,9 @@ fn of_novelai(entry: Members) -> Members {
         ],
     );
     out.put_from("insertion_order", &context, "budgetPriority");
-    out.put("extensions", &json!({ "selectiveLogic": 0 }));
+    // The mark would also give it SillyTavern's defaults, so NovelAI's own are spelled out.
+    let settings =
+        json!({ "selectiveLogic": 0, "match_whole_words": false, "exclude_recursion": true });
+    out.put("extensions", &settings);
     out
 }

@@ -44,8 +44,7 @@ struct PlainKeys {
 struct PlainMatch {
     /// Case-sensitive.
     exact: bool,
-    /// Matches whole words only.
-    whole: bool,
+    whole: WholeWords,
 }
 
 /// A key with name macros, which [`LoreKeys::named`] replaces with the speakers' names.
@@ -64,7 +63,7 @@ impl NamedKey {
             &text.to_lowercase()
         };
         text.match_indices(&self.text)
-            .any(|(at, found)| !self.how.whole || is_whole(text, at, at + found.len()))
+            .any(|(at, found)| self.how.whole.allows(text, at, at + found.len()))
     }
 }
 
@@ -102,7 +101,7 @@ impl LoreKeys {
                 folded.get_or_insert_with(|| text.to_lowercase())
             };
             for found in keys.automaton.find_overlapping_iter(text) {
-                if !keys.how.whole || is_whole(text, found.start(), found.end()) {
+                if keys.how.whole.allows(text, found.start(), found.end()) {
                     hit(keys.ids[found.pattern().as_usize()]);
                 }
             }
@@ -117,11 +116,27 @@ impl LoreKeys {
     }
 }
 
-/// True if the range has no word character directly before or after it.
-fn is_whole(text: &str, start: usize, end: usize) -> bool {
-    let before = text[..start].chars().next_back();
-    let after = text[end..].chars().next();
-    !before.is_some_and(is_of_word) && !after.is_some_and(is_of_word)
+/// Whether a key matches only as a word of its own.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub(super) enum WholeWords {
+    No,
+    /// Only in the Latin alphabet. Authors who use SillyTavern rely on keys that match before a Russian or Korean ending.
+    InLatin,
+    Yes,
+}
+
+impl WholeWords {
+    fn allows(self, text: &str, start: usize, end: usize) -> bool {
+        let before = text[..start].chars().next_back();
+        let after = text[end..].chars().next();
+        before.into_iter().chain(after).all(|c| match self {
+            Self::No => true,
+            Self::InLatin => {
+                !(is_of_word(c) && matches!(c, '0'..='\u{24f}' | '\u{1e00}'..='\u{1eff}'))
+            }
+            Self::Yes => !is_of_word(c),
+        })
+    }
 }
 
 /// True for letters and digits, except in scripts written without spaces between words.
@@ -149,8 +164,7 @@ pub(super) struct KeyStyle {
     pub(super) patterns: Patterns,
     /// Case-sensitive.
     pub(super) exact: bool,
-    /// Matches whole words only.
-    pub(super) whole: bool,
+    pub(super) whole: WholeWords,
 }
 
 impl KeyStyle {
@@ -166,7 +180,11 @@ impl KeyStyle {
         let how = PlainMatch {
             exact: self.exact,
             // As in SillyTavern, a key of several words matches anywhere.
-            whole: self.whole && !text.trim().contains(char::is_whitespace),
+            whole: if text.trim().contains(char::is_whitespace) {
+                WholeWords::No
+            } else {
+                self.whole
+            },
         };
         let lower = text.to_ascii_lowercase();
         if NAMES.iter().any(|name| lower.contains(name)) {
@@ -352,6 +370,7 @@ fn compile(text: &str, exact: bool) -> Result<Regex, String> {
         .build()
         .map_err(|error| match error {
             regex::Error::CompiledTooBig(_) => "it is too large".to_owned(),
+            _ if pattern.contains("{{") => "macros are not expanded in patterns".to_owned(),
             other => {
                 let text = other.to_string();
                 let last = text.lines().last().unwrap_or_default();

@@ -14,19 +14,22 @@ pub(in crate::card) mod entry_text;
 pub(in crate::card) mod file;
 pub(in crate::card) mod forms;
 mod keys;
+mod matches;
+mod search;
+mod unused;
 
 pub use active::{ActiveEntry, LoreContext, active};
 pub use budget::{LoreBudget, TokenRequest, head, share, tokens};
 pub use decorators::{Decorators, without_decorators};
-pub use entry::{Logic, LoreEntry};
+pub use entry::{Logic, LoreEntry, LoreTrigger};
 
 use super::CardError;
 use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use super::macros::LORE_PART;
 use super::members::Members;
 use super::{MacroValues, trimmed};
-use entry::UnusedSettings;
 use keys::{KeysBuilder, LoreKeys};
+use unused::UnusedSettings;
 
 /// Where the content of an entry goes in a prompt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -79,8 +82,7 @@ pub struct Lore {
 #[derive(Debug, Clone)]
 pub struct Book {
     pub name: String,
-    /// How many of the latest lines are searched, unless an entry says otherwise; `None` = all
-    /// that the character remembers.
+    /// How many of the latest lines are searched, unless an entry says otherwise; `None` = the default.
     pub scan_depth: Option<u32>,
     /// The token budget for active entries, not counting the constant ones.
     pub tokens_max: Option<usize>,
@@ -88,6 +90,8 @@ pub struct Book {
     pub recursive: bool,
     /// In the book's order.
     pub entries: Vec<LoreEntry>,
+    /// True if it gets SillyTavern's defaults, which that program doesn't write into its files.
+    is_of_sillytavern: bool,
     keys: LoreKeys,
 }
 
@@ -96,7 +100,7 @@ impl Book {
     pub(super) fn read(book: &Members, warnings: &mut Vec<String>) -> Self {
         let mut objects = forms::entries(book);
         let extensions = book.object("extensions").unwrap_or_default();
-        let whole_words = extensions.flag("risu_fullWordMatching").unwrap_or(false);
+        let whole_words = extensions.flag("risu_fullWordMatching");
         let mut keys = KeysBuilder::default();
         let mut unused = UnusedSettings::default();
         let entries: Vec<LoreEntry> = objects
@@ -116,11 +120,13 @@ impl Book {
 
         // Programs write 0 for "no limit".
         let budget = book.count("token_budget").filter(|tokens| *tokens > 0);
+        let is_of_sillytavern = entries.iter().any(|entry| entry.is_of_sillytavern);
         let book = Self {
             name: book.text("name"),
             scan_depth: book.count("scan_depth"),
             tokens_max: budget.map(|tokens| tokens as usize),
-            recursive: book.flag("recursive_scanning").unwrap_or(false),
+            recursive: book.flag("recursive_scanning").unwrap_or(is_of_sillytavern),
+            is_of_sillytavern,
             entries,
             keys,
         };
@@ -176,13 +182,13 @@ impl ActiveEntry<'_> {
             place: entry.decorators.place.unwrap_or(entry.place),
             role: entry.decorators.role.unwrap_or(entry.role),
             constant: entry.is_constant(),
-            priority: entry.importance(),
+            priority: self.priority,
         })
     }
 }
 
 /// Maximum number of entries named in a warning.
-const NAMED_MAX: usize = 3;
+const NAMED_MAX: usize = 10;
 
 /// Formats entries as the start of a sentence: their count and the first few names.
 pub(super) fn named_entries(names: &[String]) -> String {

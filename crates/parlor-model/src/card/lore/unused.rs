@@ -1,0 +1,92 @@
+//! Warns of the entries and settings of a lorebook that have no effect.
+
+use super::entry::{EntrySettings, LoreEntry};
+use super::{Book, named_entries};
+use std::collections::BTreeMap;
+
+/// Settings of SillyTavern entries that Parlor ignores.
+const UNUSED: [(&str, &str); 3] = [
+    ("vectorized", "a search by vectors"),
+    ("character_filter", "a filter of characters"),
+    ("automation_id", "an automation"),
+];
+
+/// Collects the entries and settings of a book that are not used.
+#[derive(Debug, Default)]
+pub(super) struct UnusedSettings {
+    /// Entries without a usable key.
+    silent: Vec<String>,
+    /// Entries for kinds of request that Parlor doesn't make.
+    untriggered: Vec<String>,
+    /// Settings, and how many entries have them.
+    settings: BTreeMap<&'static str, usize>,
+}
+
+impl UnusedSettings {
+    pub(super) fn look_at(&mut self, entry: &LoreEntry, settings: &EntrySettings<'_>) {
+        if !entry.enabled || entry.content.trim().is_empty() {
+            return;
+        }
+        if !entry.can_be_activated() {
+            self.silent.push(entry.title());
+        }
+
+        let unsupported = [
+            (entry.decorators.has_unknown, "an unknown @@ decorator"),
+            (
+                settings.count("delay_until_recursion") > Some(1),
+                "a level of recursion",
+            ),
+        ];
+        for (_, what) in unsupported.into_iter().filter(|(is_set, _)| *is_set) {
+            *self.settings.entry(what).or_default() += 1;
+        }
+        if entry.triggers.as_ref().is_some_and(Vec::is_empty) {
+            self.untriggered.push(entry.title());
+        }
+
+        if settings.extensions.is_empty() {
+            return;
+        }
+        for (key, what) in UNUSED {
+            let value = settings.extension(key);
+            let is_listed = || settings.extensions.names().any(|name| name == key);
+            if !matches!(value.as_str(), "" | "false" | "0") || is_listed() {
+                *self.settings.entry(what).or_default() += 1;
+            }
+        }
+    }
+
+    pub(super) fn report(self, book: &Book, warnings: &mut Vec<String>) {
+        if !self.silent.is_empty() {
+            warnings.push(format!(
+                "{} without a usable key: nothing activates {}",
+                named_entries(&self.silent),
+                if self.silent.len() == 1 { "it" } else { "them" }
+            ));
+        }
+        if !self.untriggered.is_empty() {
+            warnings.push(format!(
+                "{} never included: Parlor neither impersonates nor makes quiet requests",
+                named_entries(&self.untriggered)
+            ));
+        }
+
+        let waiting = book
+            .entries
+            .iter()
+            .filter(|entry| entry.waits_for_recursion);
+        let waiting: Vec<String> = waiting.map(LoreEntry::title).collect();
+        if !book.recursive && !waiting.is_empty() {
+            warnings.push(format!(
+                "{} only activated by other entries, but this book has no recursive_scanning",
+                named_entries(&waiting)
+            ));
+        }
+        for (what, count) in self.settings {
+            warnings.push(format!(
+                "{what} of lore entries is not supported; entries that are used without it: {count}"
+            ));
+        }
+    }
+}
