@@ -1,14 +1,43 @@
 //! Notes on the unused parts of a card, reported when it is read, shown or checked.
 
 use super::Card;
+use super::limits::{GREETINGS_MAX, TEXT_BYTES_MAX};
 use super::lore::{Book, LoreBudget, tokens};
 use super::macros::IgnoredMacros;
 use crate::name::NAME_CHARS_MAX;
+use crate::text::shorten;
+
+/// The extensions that Parlor uses, and those that don't affect how a card plays.
+const HARMLESS_EXTENSIONS: [&str; 6] = [
+    "parlor",
+    "depth_prompt",
+    "fav",
+    "chub",
+    "source_url",
+    "github_repo",
+];
+/// SillyTavern writes this talkativeness into every card.
+const USUAL_TALKATIVENESS: f64 = 0.5;
+/// Beyond this many, unused extensions are only counted.
+const EXTENSIONS_NAMED_MAX: usize = 50;
+/// The ends of the usual tags for a character's thoughts, which can't be told from a model's reasoning.
+const THOUGHT_TAGS: [&str; 5] = ["think>", "thinking>", "thought>", "thoughts>", "monologue>"];
+const EXTENSION_CHARS_MAX: usize = 80;
 
 impl Card {
     /// One sentence for each part of the card that is unused in a prompt of `context_tokens_max` tokens.
     pub fn left_out(&self, context_tokens_max: u32) -> Vec<String> {
         let mut notes = self.warnings.clone();
+        notes.extend(self.unused_extensions());
+        notes.extend(self.over_limits());
+        if self
+            .texts()
+            .map(str::to_ascii_lowercase)
+            .any(|text| THOUGHT_TAGS.iter().any(|tag| text.contains(tag)))
+        {
+            notes.push("what a model writes inside tags such as <thoughts> counts as reasoning and is not shown: to see it, ask for <details> instead".to_owned());
+        }
+
         let persona = tokens(&self.fields.description) + tokens(&self.fields.personality);
         if persona > context_tokens_max as usize / 2 {
             notes.push(format!(
@@ -20,6 +49,70 @@ impl Card {
         if let Some(book) = &self.fields.book {
             let budget = LoreBudget::within(context_tokens_max as usize, persona);
             notes.extend(over_budget(book, budget));
+        }
+        notes
+    }
+
+    /// Other programs' files are left out, because their readers list the unused fields themselves.
+    fn unused_extensions(&self) -> Vec<String> {
+        let Some(extensions) = self
+            .data
+            .object("extensions")
+            .filter(|_| self.foreign.is_none())
+        else {
+            return Vec::new();
+        };
+
+        let mut notes = Vec::new();
+        let mut others = Vec::new();
+        for name in extensions
+            .names()
+            .filter(|name| !HARMLESS_EXTENSIONS.contains(name))
+        {
+            match name {
+     "regex_scripts" => notes.push("the card's regex scripts (regex_scripts) are kept, but not run: text that they would hide or restyle stays as it is".to_owned()),
+     "world" if self.fields.book.is_some() => {}
+     "world" => notes.push(format!("the card refers to the lorebook '{}', which is not in the file: add it to the character", shown(&extensions.text(name)))),
+     "talkativeness" if extensions.number(name) == Some(USUAL_TALKATIVENESS) => {}
+     _ => others.push(name),
+   }
+        }
+
+        let mut named: Vec<_> = others
+            .iter()
+            .take(EXTENSIONS_NAMED_MAX)
+            .map(|name| shown(name))
+            .collect();
+        if others.len() > named.len() {
+            named.push(format!("and {} more", others.len() - named.len()));
+        }
+        if !named.is_empty() {
+            notes.push(format!(
+                "these extensions of the card are kept, but not used: {}",
+                named.join(", ")
+            ));
+        }
+        notes
+    }
+
+    fn over_limits(&self) -> Vec<String> {
+        let mut notes = Vec::new();
+        if self.texts().any(|text| text.len() > TEXT_BYTES_MAX) {
+            notes.push(format!(
+                "only the first {} KiB of each text are used",
+                TEXT_BYTES_MAX >> 10
+            ));
+        }
+        for key in ["alternate_greetings", "group_only_greetings"] {
+            if self
+                .data
+                .list(key)
+                .is_some_and(|all| all.len() > GREETINGS_MAX)
+            {
+                notes.push(format!(
+                    "only the first {GREETINGS_MAX} of '{key}' are used"
+                ));
+            }
         }
         notes
     }
@@ -65,6 +158,10 @@ impl Card {
             .chain(note)
             .map(String::as_str)
     }
+}
+
+fn shown(name: &str) -> String {
+    shorten(name, EXTENSION_CHARS_MAX).replace(char::is_control, " ")
 }
 
 /// Notes on the lorebook entries that are too long for a prompt.

@@ -94,3 +94,23 @@ fn examples_are_split_and_otherwise_stay_as_written() {
         ]
     );
 }
+
+#[test]
+fn extensions_that_would_change_how_a_card_plays_are_listed() {
+    let notes = |extensions| {
+        card(&json!({ "name": "Bo", "description": "A baker.", "extensions": extensions }))
+            .left_out(4_096)
+            .join("\n")
+    };
+    assert_eq!(
+        notes(json!({ "fav": true, "talkativeness": "0.5", "world": "", "regex_scripts": [] })),
+        ""
+    );
+
+    let listed = notes(
+        json!({ "world": "Harbour", "regex_scripts": [{}], "risuai": { "triggerscript": [{}] } }),
+    );
+    for part in ["lorebook 'Harbour'", "regex scripts", "not used: risuai"] {
+        assert!(listed.contains(part), "{listed}");
+    }
+}

@@ -109,7 +109,12 @@ fn a_lorebook_is_added_to_characters_with_and_without_a_card() {
         ["The lamp burns whale oil.", "The harbour is frozen."]
     );
     assert_eq!(world.named("Ada").unwrap().persona, "A baker.");
-    assert!(world.remarks().is_empty(), "{:?}", world.remarks());
+    assert_eq!(
+        world.remarks(),
+        [
+            "the card of Marla Quince: these extensions of the card are kept, but not used: other/program"
+        ]
+    );
 }
 
 #[test]
