@@ -639,10 +639,10 @@ impl Character {
             world.mechanics.contains_key("group") && character.origin == model::Origin::World;
         // A card's description is for the model and may give the story away; its creator's notes are for people.
         let introduction = match character.card.as_ref().filter(|_| !is_kind) {
-            Some(card) => card.fields().creator_notes.trim().lines().next(),
-            None => Some(character.persona.trim()),
+            Some(card) => card.fields().blurb.as_str(),
+            None => character.persona.trim(),
         };
-        let persona = introduction.filter(|_| may_read || is_kind);
+        let persona = (may_read || is_kind).then_some(introduction);
         let mut texts = [character.about.trim()].into_iter().chain(persona);
         let about = texts.find(|text| !text.is_empty());
         Self {

@@ -7,6 +7,7 @@
 //! A card's content is preserved byte for byte ([`Members`]), so that fields which Parlor does not know survive an
 //! export. The fields that it does know are parsed once, into [`CardFields`].
 
+mod blurb;
 mod error;
 mod export;
 mod extension;
