@@ -14,6 +14,8 @@ pub struct ClientParts {
     pub stops: Vec<String>,
     /// How much the model should reason, as a value of OpenAI's API.
     pub reasoning_effort: Option<String>,
+    /// The seed for the model's sampling.
+    pub seed: Option<i64>,
     /// True if the person has said that the alarms for the already answered lines were false.
     pub is_false_alarm: bool,
 }

@@ -260,7 +260,9 @@ fn advice(kind: ModelFault) -> &'static str {
             "the prompt is too long for it: lower llm_context_tokens_max, or [llm] context_tokens_max"
         }
         ModelFault::Refused => "its content filter withheld the reply",
-        ModelFault::BadRequest => "it does not accept such a request; is it the right address?",
+        ModelFault::BadRequest => {
+            "it does not accept such a request; is it the right address, and does it know all llm_parameters?"
+        }
         _ => "try again later",
     }
 }

@@ -39,6 +39,7 @@ pub mod model;
 mod models;
 mod ollama;
 mod options;
+pub mod parameters;
 mod people;
 mod pool;
 pub mod prompt;

@@ -179,6 +179,9 @@ pub struct ModelRequest {
     /// How much a client wants the model to reason, as a value of OpenAI's API.
     #[serde(skip)]
     pub reasoning_effort: Option<String>,
+    /// A client's seed for the model's sampling.
+    #[serde(skip)]
+    pub seed: Option<i64>,
     /// The reply may be long, so the attempt's timeout does not apply to reasoning within its text.
     #[serde(skip)]
     pub is_long: bool,

@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::model::ModelRequest;
+use super::parameters::FurtherParameters;
 use super::settings::{RequestSetting, reply_tokens, sampling_settings};
 use super::spec::Provider;
 use super::tools;
@@ -77,6 +78,7 @@ pub(super) fn body(
     model: &str,
     settings: &[RequestSetting],
     context: Option<u32>,
+    further: &FurtherParameters,
 ) -> Value {
     let has = |setting| settings.contains(&setting);
     let mut options = json!({ "num_ctx": context });
@@ -117,6 +119,11 @@ pub(super) fn body(
         body["format"] = json!("json");
     }
     tools::add_form(&mut body, &request.form, Provider::Ollama);
+
+    further.add_to(&mut body, Provider::Ollama);
+    if has(RequestSetting::Seed) {
+        body["options"]["seed"] = json!(request.seed);
+    }
     body
 }
 

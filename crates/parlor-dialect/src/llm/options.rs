@@ -3,12 +3,13 @@
 use std::time::Duration;
 
 use super::breaker::BreakerOptions;
+use super::parameters::FurtherParameters;
 use super::spec::NamedModel;
 
 /// A local server pauses one reply while it reads the prompt of another, so it may be silent for this long.
 const LOCAL_IDLE_MAX: Duration = Duration::from_secs(120);
 
-/// A client's timeouts, retries and size limits.
+/// A client's timeouts, retries, size limits and further parameters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClientOptions {
     /// Timeout for one attempt, to the first piece of its reply.
@@ -40,6 +41,7 @@ pub struct ClientOptions {
     pub retry_after_max: Duration,
     /// When to stop calling a failing provider.
     pub breaker: BreakerOptions,
+    pub parameters: FurtherParameters,
 }
 
 impl ClientOptions {
@@ -75,6 +77,7 @@ impl Default for ClientOptions {
             backoff_max: Duration::from_secs(10),
             retry_after_max: Duration::from_secs(20),
             breaker: BreakerOptions::default(),
+            parameters: FurtherParameters::default(),
         }
     }
 }

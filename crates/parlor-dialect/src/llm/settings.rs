@@ -46,6 +46,7 @@ pub(super) enum RequestSetting {
     TopP,
     FrequencyPenalty,
     PresencePenalty,
+    Seed,
     Stop,
     /// Token usage at the end of a stream.
     StreamUsage,
@@ -76,6 +77,7 @@ impl RequestSetting {
             (Self::FrequencyPenalty, _) => "frequency_penalty",
             (Self::PresencePenalty, Provider::Gemini) => "presencePenalty",
             (Self::PresencePenalty, _) => "presence_penalty",
+            (Self::Seed, _) => "seed",
             (Self::Stop, Provider::OpenAi | Provider::Ollama) => "stop",
             (Self::Stop, Provider::Gemini) => "stopSequences",
             (Self::Stop, Provider::Anthropic) => "stop_sequences",
@@ -109,6 +111,7 @@ impl RequestSetting {
             Self::TopP => &["topp"],
             Self::FrequencyPenalty => &["frequencypenalty", "penalty", "penalties"],
             Self::PresencePenalty => &["presencepenalty", "penalty", "penalties"],
+            Self::Seed => &["seed"],
             Self::Stop => &["stop"],
             Self::StreamUsage => &["streamoptions", "includeusage"],
             Self::Room | Self::MaxTokens | Self::MaxCompletionTokens => &[
@@ -205,6 +208,10 @@ impl AcceptedSettings {
             (S::EffortLevel, self.thinks && provider == Provider::Ollama),
             (S::Schema, request.schema.is_some()),
             (S::CacheMarks, MarkStyle::of(model).is_some()),
+            (
+                S::Seed,
+                request.seed.is_some() && provider != Provider::Anthropic,
+            ),
             (S::Stop, !request.stop.is_empty()),
             (S::StreamUsage, streamed && provider == Provider::OpenAi),
             (S::Stream, streamed),

@@ -10,15 +10,17 @@ use serde_json::{Value, json};
 
 use super::caches;
 use super::model::{ModelRequest, TurnRole};
+use super::parameters::{FurtherParameters, samplers};
 use super::settings::{RequestSetting, reply_tokens, sampling_settings};
 use super::spec::{NamedModel, Provider};
 use super::tools;
 
-/// The options of a request: exactly the given `settings`.
+/// The options of a request: exactly the given `settings`, and the `further` parameters.
 pub(super) fn chat_options(
     request: &ModelRequest,
     model: &NamedModel,
     settings: &[RequestSetting],
+    further: &FurtherParameters,
 ) -> ChatOptions {
     let provider = model.provider();
     let has = |setting| settings.contains(&setting);
@@ -75,6 +77,17 @@ pub(super) fn chat_options(
         caches::add_marks(&mut body, request, model);
     }
     add_penalties(&mut body, request, provider, settings, &options);
+
+    if provider == Provider::Gemini
+        && (has(RequestSetting::Seed) || !further.is_empty())
+        && samplers(&mut body, provider).is_null()
+    {
+        *samplers(&mut body, provider) = generation_config(&options);
+    }
+    further.add_to(&mut body, provider);
+    if has(RequestSetting::Seed) {
+        samplers(&mut body, provider)["seed"] = json!(request.seed);
+    }
     options.with_extra_body(body)
 }
 
@@ -88,14 +101,13 @@ fn add_penalties(
 ) {
     use RequestSetting::{FrequencyPenalty, PresencePenalty};
     for (setting, value) in sampling_settings(&request.sampling) {
-        if !matches!(setting, FrequencyPenalty | PresencePenalty) || !settings.contains(&setting) {
+        if provider == Provider::Anthropic
+            || !matches!(setting, FrequencyPenalty | PresencePenalty)
+            || !settings.contains(&setting)
+        {
             continue;
         }
-        let place = match provider {
-            Provider::Anthropic => continue,
-            Provider::OpenAi | Provider::Ollama => &mut *body,
-            Provider::Gemini => &mut body["generationConfig"],
-        };
+        let place = samplers(body, provider);
         if place.is_null() {
             *place = generation_config(options);
         }

@@ -32,7 +32,7 @@ impl KnownSettings {
     }
 
     pub(super) fn has(&self, key: &str) -> bool {
-        key.starts_with(PRICES) || self.0.iter().any(|known| known == key)
+        key.starts_with(PRICES) || is_parameter(key) || self.0.iter().any(|known| known == key)
     }
 
     /// True for a table of settings, such as `limits`.
@@ -99,6 +99,11 @@ impl KnownSettings {
         };
         format!("{variable} in {origin} is not a setting and has no effect: {remedy}")
     }
+}
+
+/// True for the table of a model's further parameters, and for any key in it.
+pub(super) fn is_parameter(key: &str) -> bool {
+    key.split('.').next() == Some("llm_parameters")
 }
 
 /// The table and the name of a dotted key. The table is empty for a setting at the top of the file.

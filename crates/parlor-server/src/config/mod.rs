@@ -122,6 +122,9 @@ pub struct Settings {
     pub llm_frequency_penalty: Option<f64>,
     /// Penalty for tokens already used, -2 to 2. Anthropic has none.
     pub llm_presence_penalty: Option<f64>,
+    /// Further parameters that go to the provider as they are, such as `{ min_p = 0.05 }`. In a variable, write them as a
+    /// JSON object. Experiments don't use them.
+    pub llm_parameters: Option<serde_json::Map<String, serde_json::Value>>,
     /// The maximum number of tokens in a reply, including reasoning: 16 to 65,536. If it is not set
     /// anywhere, it is 1,024.
     pub llm_reply_tokens_max: Option<u32>,
@@ -556,6 +559,7 @@ impl Settings {
             llm_top_p: None,
             llm_frequency_penalty: None,
             llm_presence_penalty: None,
+            llm_parameters: None,
             llm_reply_tokens_max: None,
             llm_context_tokens_max: None,
             llm_calls_per_day_max: None,
@@ -709,6 +713,9 @@ impl Layer {
             | "llm_top_p"
             | "llm_frequency_penalty"
             | "llm_presence_penalty" => value.parse::<f64>().ok().map(Value::from),
+            _ if known::is_parameter(key) => serde_json::from_str::<serde_json::Value>(value)
+                .ok()
+                .and_then(|json| Value::serialize(json).ok()),
             _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
             "web" | "guests" | "require_sign_in" | "spare_disk" | "rooms_by_mind" => {
                 value.parse::<bool>().ok().map(Value::from)
@@ -759,7 +766,12 @@ fn explain(error: figment::Error) -> anyhow::Error {
                 (true, Some(origin)) => format!("{origin}: "),
                 (true, None) => String::new(),
             };
-            format!("{place}{}", redact(&e.kind.to_string()))
+            let remedy = if known::is_parameter(&key) {
+                r#"; in a variable, write JSON such as {"min_p": 0.05}"#
+            } else {
+                ""
+            };
+            format!("{place}{}{remedy}", redact(&e.kind.to_string()))
         })
         .collect();
     anyhow::anyhow!(messages.join("\n"))

@@ -1,6 +1,7 @@
 //! The server's sampling settings for language models.
 
 use super::Settings;
+use parlor_dialect::llm::parameters::FurtherParameters;
 use parlor_model::Sampling;
 use parlor_model::json_schema::Validator;
 use parlor_model::world::Llm;
@@ -17,6 +18,10 @@ impl Settings {
         }
     }
 
+    pub(crate) fn further_parameters(&self) -> FurtherParameters {
+        FurtherParameters::new(self.llm_parameters.clone().unwrap_or_default())
+    }
+
     /// Checks the settings against the ranges that apply in a world file.
     pub(super) fn check_sampling(&self) -> anyhow::Result<()> {
         let sizes = Llm::CONTEXT_TOKENS_MIN..=Llm::CONTEXT_TOKENS_MAX;
@@ -27,6 +32,10 @@ impl Settings {
             sizes.start(),
             sizes.end()
         );
+
+        if let Some(mistake) = self.further_parameters().mistake() {
+            anyhow::bail!("setting 'llm_parameters': {mistake}");
+        }
 
         let sampling = self.sampling();
         if sampling == Sampling::default() {

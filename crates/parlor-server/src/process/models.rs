@@ -174,6 +174,7 @@ pub(super) fn options(config: &Config) -> ClientOptions {
     let timeout = settings.llm_timeout.duration();
     let attempts_max = settings.llm_attempts_max.max(1);
     ClientOptions {
+        parameters: config.settings.further_parameters(),
         timeout,
         deadline: timeout.saturating_mul(attempts_max),
         attempts_max,

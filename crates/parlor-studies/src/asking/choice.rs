@@ -90,7 +90,9 @@ impl StudyModels {
             "[sweep] tries models, and --llm would replace them all with one: leave it out"
         );
 
-        let config = Config::load(flags)?;
+        let mut config = Config::load(flags)?;
+        // A study's file and its report must say all that shapes the replies.
+        config.settings.llm_parameters = None;
         let default = models::spec(&config.settings, &config.keys()?)?;
         let clients = models::unmetered(&config, Arc::new(SystemClock));
         choice.prices = config.settings.spending_rules()?.prices;

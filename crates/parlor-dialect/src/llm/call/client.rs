@@ -47,6 +47,7 @@ impl Call<'_> {
             is_long: true,
             is_from_client: true,
             reasoning_effort: client.reasoning_effort.clone(),
+            seed: client.seed,
             ..prompt(limits)
         };
 

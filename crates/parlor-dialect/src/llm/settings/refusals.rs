@@ -18,6 +18,7 @@ struct RequestProfile {
     sampling: Sampling,
     stop: Vec<String>,
     reasoning_effort: Option<String>,
+    seed: Option<i64>,
 }
 
 impl RequestProfile {
@@ -28,6 +29,7 @@ impl RequestProfile {
             sampling: request.sampling,
             stop: request.stop.clone(),
             reasoning_effort: request.reasoning_effort.clone(),
+            seed: request.seed,
         }
     }
 }

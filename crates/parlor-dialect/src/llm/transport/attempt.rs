@@ -110,8 +110,13 @@ impl<'a> ModelAttempt<'a> {
     async fn ask(&mut self) -> Result<ReplyEnd, RequestFailure> {
         let transport = self.transport;
         let plan = self.plan;
-        let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
-            .with_capture_raw_body(true);
+        let options = wire::chat_options(
+            &plan.request,
+            &transport.model,
+            &plan.settings,
+            &transport.options.parameters,
+        )
+        .with_capture_raw_body(true);
         let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.plain.clone();
         let response = transport.genai.exec_chat(target, chat, Some(&options));
@@ -143,11 +148,16 @@ impl<'a> ModelAttempt<'a> {
         let plan = self.plan;
         let watch = Arc::clone(&self.incoming.watch);
         let calls = Arc::clone(&self.incoming.calls);
-        let options = wire::chat_options(&plan.request, &transport.model, &plan.settings)
-            .with_raw_frame_fn(move |_, frame| {
-                watch.lock().see(frame.data);
-                calls.lock().see(frame.data);
-            });
+        let options = wire::chat_options(
+            &plan.request,
+            &transport.model,
+            &plan.settings,
+            &transport.options.parameters,
+        )
+        .with_raw_frame_fn(move |_, frame| {
+            watch.lock().see(frame.data);
+            calls.lock().see(frame.data);
+        });
 
         let chat = wire::chat_request(&plan.request, transport.model.provider());
         let target = transport.streamed.clone();
@@ -263,7 +273,13 @@ impl<'a> ModelAttempt<'a> {
         let transport = self.transport;
         let plan = self.plan;
         let model = transport.model.model();
-        let body = ollama::body(&plan.request, model, &plan.settings, plan.window);
+        let body = ollama::body(
+            &plan.request,
+            model,
+            &plan.settings,
+            plan.window,
+            &transport.options.parameters,
+        );
         let (url, _) = wire::addresses(&transport.model);
         let sent = transport.http.post(url).json(&body).send().await;
         let response = sent.map_err(|error| self.errors.connection(&error))?;

@@ -63,6 +63,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         form: sent.form,
         stops: sent.stops,
         reasoning_effort: sent.reasoning_effort,
+        seed: sent.seed.map(u64::cast_signed),
         is_false_alarm: sent.is_false_alarm,
     });
 
