@@ -4,7 +4,6 @@ use crate::gibberish::Gibberish;
 use crate::llm::dialect::LlmDialect;
 use crate::llm::tools::is_for_client;
 use async_trait::async_trait;
-use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
 use parlor_model::text::tidy;
 use parlor_model::{AnswerState, Character, ConversationId, Name, Prompt, Purpose};
@@ -103,8 +102,7 @@ impl DialectWithFallback {
 
     /// True if a scripted line can take the place of a reply that was withheld from a client.
     fn may_stand_in(&self, prompt: &Prompt) -> bool {
-        (self.fallback.is_some() || prompt.crisis.is_mentioned())
-            && !prompt.form().is_some_and(ReplyForm::needs_model)
+        (self.fallback.is_some() || prompt.crisis.is_mentioned()) && !prompt.refuses_fallback()
     }
 
     /// A provider that is down fails every line, so only the first, second, fourth, eighth failure and so on are

@@ -14,7 +14,6 @@ use super::tools;
 pub use super::trial::try_out;
 use async_trait::async_trait;
 use parking_lot::Mutex;
-use parlor_model::client::ReplyForm;
 use parlor_model::prompt::PromptOutline;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
@@ -328,7 +327,7 @@ impl LlmDialect {
             is_paid_gossip(prompt) || error.is_payers_budget && prompt.chat.is_none();
         let is_unpaid = holds_up_others && error.kind == BudgetSpent;
         let objection = tools::objection(&error, prompt);
-        let has_no_stand_in = prompt.form().is_some_and(ReplyForm::needs_model);
+        let has_no_stand_in = prompt.refuses_fallback();
         let waits = self.on_failure == OnFailure::Wait || has_no_stand_in;
 
         let error = if waits && !recurs && !is_unpaid {

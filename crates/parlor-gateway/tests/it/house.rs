@@ -382,6 +382,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         limits: RequestLimits::default(),
         quota: house.clone(),
         web: true,
+        v1_fallback: true,
         ops: Ops::Loopback,
         sign_in: AuthMode::Here(auth_service(&house, Arc::new(ManualClock::new(noon())))),
         allowed_hosts: vec!["parlor.example".to_owned()],

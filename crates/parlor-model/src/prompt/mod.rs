@@ -281,6 +281,12 @@ impl Prompt {
         (!form.is_plain()).then_some(form)
     }
 
+    /// True if no scripted line may stand in for a model that fails.
+    pub fn refuses_fallback(&self) -> bool {
+        self.client()
+            .is_some_and(|client| client.refuses_fallback || client.form.needs_model())
+    }
+
     /// True if the line must be gentle: somebody is in crisis, or has just told of something painful.
     pub fn is_gentle(&self) -> bool {
         self.crisis.is_mentioned() || matches!(self.tact, Tact::Consoling(_))

@@ -149,6 +149,8 @@ pub struct Settings {
     /// How many of the latest lines are searched for a lorebook's keys, unless the book or its world says. If it is not
     /// set, it is 2.
     pub lore_scan_depth: Option<u32>,
+    /// Whether a client of `/v1` gets a scripted line when the model fails. If not, it gets an error.
+    pub v1_fallback: bool,
     /// Directory for the SQLite database and the server's other files.
     pub data_dir: PathBuf,
     /// Makes a server with SQLite write as little as possible, for a memory card. This slows down a busy server.
@@ -569,6 +571,7 @@ impl Settings {
             embeddings: None,
             memory_tokens_max: None,
             lore_scan_depth: None,
+            v1_fallback: true,
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
                 lm_studio: "http://127.0.0.1:1234/v1".into(),
@@ -717,9 +720,8 @@ impl Layer {
                 .ok()
                 .and_then(|json| Value::serialize(json).ok()),
             _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
-            "web" | "guests" | "require_sign_in" | "spare_disk" | "rooms_by_mind" => {
-                value.parse::<bool>().ok().map(Value::from)
-            }
+            "web" | "guests" | "require_sign_in" | "spare_disk" | "rooms_by_mind"
+            | "v1_fallback" => value.parse::<bool>().ok().map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
             | "llm_keys" | "issuer.audience" => {
                 let items = value.split(',').map(str::trim);

@@ -133,6 +133,7 @@ impl Server {
                 ..RequestLimits::default()
             },
             web: settings.web,
+            v1_fallback: settings.v1_fallback,
             ops: match settings.ops {
                 OpsSetting::Open => parlor_gateway::Ops::Open,
                 OpsSetting::Loopback => parlor_gateway::Ops::Loopback,

@@ -96,6 +96,5 @@ pub(super) fn withheld(error: &PortError, spent: Option<TokenCount>) -> Option<U
 /// True if the client must receive `error` itself instead of a scripted line.
 pub(crate) fn is_for_client(error: &PortError, prompt: &Prompt) -> bool {
     use ModelObjection::{Form, TooLong};
-    matches!(error.objection(), Some(Form | TooLong))
-        || prompt.form().is_some_and(ReplyForm::needs_model)
+    matches!(error.objection(), Some(Form | TooLong)) || prompt.refuses_fallback()
 }

@@ -65,6 +65,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         reasoning_effort: sent.reasoning_effort,
         seed: sent.seed.map(u64::cast_signed),
         is_false_alarm: sent.is_false_alarm,
+        refuses_fallback: !options.v1_fallback,
     });
 
     let question = PendingQuestion {
