@@ -417,8 +417,6 @@ impl<'a> ChatLayout<'a> {
         }
 
         add_lore(&mut turns, &deep, 0, lines.len(), self.prompt);
-        self.client
-            .add_notes(&mut turns, self.prompt.memory.len()..);
 
         self.open_history(first, &mut turns, &mut mark);
         (turns, mark)
@@ -448,10 +446,13 @@ impl<'a> ChatLayout<'a> {
         self.report.recalled_dropped = memories.dropped;
 
         let (mut turns, mark) = self.history(self.report.memory_dropped);
-        let note = self.note(memories.changing);
-        let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
-        let note = format!("{}{note}", gap.map_or("", |_| "\n"));
-        append(&mut turns, TurnRole::User, None, &note);
+        if let Some(note) = self.note(memories.changing) {
+            let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
+            let note = format!("{}{note}", gap.map_or("", |_| "\n"));
+            append(&mut turns, TurnRole::User, None, &note);
+        }
+        self.client
+            .add_notes(&mut turns, self.prompt.memory.len()..);
         turns.extend(self.client.last_rounds());
 
         let system = self.standing_text() + &memories.standing + &self.story();

@@ -91,6 +91,11 @@ impl<'a> ClientLayout<'a> {
             .unwrap_or(0)
     }
 
+    /// True if the client has sent a system message after the last line.
+    pub(super) fn has_closing_instruction(self) -> bool {
+        self.notes(self.prompt.memory.len()..).next().is_some()
+    }
+
     /// Adds the notes whose places are in `places`.
     pub(super) fn add_notes(self, turns: &mut Vec<PromptTurn>, places: impl RangeBounds<usize>) {
         for note in self.notes(places) {

@@ -52,10 +52,15 @@ impl ChatLayout<'_> {
         tokens.next_multiple_of(FACTS_STEP)
     }
 
-    /// The note that follows the history.
-    pub(super) fn note(&self, memories: Vec<(PromptPartKind, String)>) -> String {
-        let parts = self.note_parts(memories).into_iter().map(|(_, text)| text);
-        format!("{NOTE_BEGINS} {}]", Vec::from_iter(parts).join("\n"))
+    /// The note that follows the history, if there is anything to say.
+    pub(super) fn note(&self, memories: Vec<(PromptPartKind, String)>) -> Option<String> {
+        let parts: Vec<_> = self
+            .note_parts(memories)
+            .into_iter()
+            .map(|(_, text)| text)
+            .filter(|text| !text.is_empty())
+            .collect();
+        (!parts.is_empty()).then(|| format!("{NOTE_BEGINS} {}]", parts.join("\n")))
     }
 
     pub(super) fn note_parts(
@@ -89,7 +94,11 @@ impl ChatLayout<'_> {
                 .then(|| situation(UNSHARED_RULE.to_owned())),
         );
         parts.extend(self.secrecy_rule().map(situation));
-        parts.extend(self.cue().map(situation));
+        parts.extend(
+            self.cue()
+                .filter(|_| !self.client.has_closing_instruction())
+                .map(situation),
+        );
         if self.chat.is_whisper {
             parts.push(situation(format!("You whisper your reply to {whom}.")));
         }
@@ -121,7 +130,10 @@ impl ChatLayout<'_> {
     pub(super) fn reminder(&self) -> String {
         let length = length_rule(self.chat.reply_length);
         let me = &self.me;
-        let own = if self.prompt.is_roleplay() {
+        let own = if self.client.has_closing_instruction() {
+            // It may ask for something else, such as the person's next line.
+            String::new()
+        } else if self.prompt.is_roleplay() {
             format!("Reply as {me}.")
         } else if length.is_some() {
             format!("Reply as {me}, in spoken words, unless you are asked for more.")
