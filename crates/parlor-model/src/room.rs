@@ -223,6 +223,9 @@ pub struct RoomTurn {
     /// [`ChatTask::Continue`] continues the line in `rewrites`. A check-in has no cause.
     #[serde(default, skip_serializing_if = "ChatTask::is_answer")]
     pub task: ChatTask,
+    /// What the person wants of this version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instruction: Option<String>,
     /// The mark that its line gets.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub care: Option<LineCare>,

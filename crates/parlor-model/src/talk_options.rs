@@ -11,6 +11,8 @@ use uuid::Uuid;
 pub const TITLE_CHARS_MAX: usize = 80;
 /// The longest author's note, in characters.
 pub const NOTE_CHARS_MAX: usize = 2_000;
+/// The longest instruction for another answer, in characters.
+pub const INSTRUCTION_CHARS_MAX: usize = 1_000;
 /// The longest greeting of which a talk keeps a copy, in bytes.
 const KEPT_GREETING_BYTES_MAX: usize = 32 << 10;
 /// Beyond this many changes of a talk's date, the oldest are dropped.
@@ -298,7 +300,7 @@ impl InvalidTalkOption {
     }
 }
 
-pub(crate) fn is_unprintable(c: char) -> bool {
+pub fn is_unprintable(c: char) -> bool {
     c.is_control() && !c.is_whitespace()
 }
 

@@ -147,6 +147,7 @@ impl RoomRules {
         line: &RoomLine,
         cause: &RoomLine,
         task: ChatTask,
+        instruction: Option<String>,
         request: TurnRequest,
     ) {
         room.state
@@ -167,6 +168,7 @@ impl RoomRules {
             // Its readers are those of the line, whoever is connected.
             is_owed: true,
             task,
+            instruction,
             ..turn_after(cause, RoomTurnKind::Answer, line.seat, request.host)
         };
         queue(room, turn);

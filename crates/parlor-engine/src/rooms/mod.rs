@@ -390,6 +390,7 @@ fn turn_after(line: &RoomLine, kind: RoomTurnKind, speaker: SeatNumber, host: Uu
         rewrites: None,
         restarts: 0,
         task: ChatTask::Answer,
+        instruction: None,
         care: line.care.as_ref().map(LineCare::followed),
     }
 }

@@ -71,6 +71,7 @@ impl RoomRules {
             rewrites: None,
             restarts: 0,
             task: ChatTask::CheckIn(first.reason),
+            instruction: None,
             care: None,
         };
         queue(room, turn);

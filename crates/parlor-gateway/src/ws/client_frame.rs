@@ -2,6 +2,7 @@
 
 use super::frame::ServerFrame;
 use crate::problem::Problem;
+use parlor_model::talk_options::{INSTRUCTION_CHARS_MAX, is_unprintable};
 use parlor_model::{LineEdit, MessageId};
 use parlor_ports::rooms::SentRoomLine;
 use parlor_ports::talk::command::TalkCommand;
@@ -61,6 +62,7 @@ impl From<FrameMistake> for Problem {
         match code {
             // As when the room has no such member.
             "unknown_member" => Self::not_found(code, detail),
+            "invalid_instruction" => Self::refused(code, detail).with("field", "instruction"),
             _ => Self::refused(code, detail).with("field", "content"),
         }
     }
@@ -106,7 +108,7 @@ pub(crate) fn command(
     let line =
         || id_in("line").ok_or_else(|| mistake("invalid_id", "'line' must be the id of a line"));
     let command = match kind {
-        Some("regenerate") => TalkCommand::Regenerate(line()?),
+        Some("regenerate") => regeneration(line()?, sent.get("instruction"))?,
         Some("continue") => TalkCommand::Continue(line()?),
         Some("edit") => {
             TalkCommand::Edit(line()?, LineEdit::Replace(checked(content?, bytes_max)?))
@@ -128,6 +130,31 @@ pub(crate) fn command(
         }
     };
     Ok(command)
+}
+
+/// The command for another answer. A blank instruction counts as none.
+pub(crate) fn regeneration(
+    line: MessageId,
+    instruction: Option<&Value>,
+) -> Result<TalkCommand, FrameMistake> {
+    let Some(sent) = instruction.filter(|sent| !sent.is_null()) else {
+        return Ok(TalkCommand::Regenerate(line));
+    };
+
+    match sent.as_str().map(str::trim) {
+        Some("") => Ok(TalkCommand::Regenerate(line)),
+        Some(text)
+            if text.chars().count() <= INSTRUCTION_CHARS_MAX && !text.contains(is_unprintable) =>
+        {
+            Ok(TalkCommand::RegenerateWith(line, text.to_owned()))
+        }
+        _ => Err(FrameMistake(
+            "invalid_instruction",
+            format!(
+                "'instruction' must be a text of at most {INSTRUCTION_CHARS_MAX} characters, without control characters"
+            ),
+        )),
+    }
 }
 
 pub(crate) fn object(text: &str) -> Result<Map<String, Value>, FrameMistake> {

@@ -114,6 +114,8 @@ pub struct ChatPrompt {
     pub task: ChatTask,
     /// True if the line exists already, and is written again or continued.
     pub is_rewrite: bool,
+    /// What the person wants of this version.
+    pub instruction: Option<String>,
     /// True if the line is stored in a talk, where it can be continued and older lines are recalled.
     pub in_session: bool,
     /// Indexes of the fallback lines in [`Prompt::memory`], so that a model does not treat them as its own.

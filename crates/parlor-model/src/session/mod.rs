@@ -147,6 +147,9 @@ pub enum AnswerTask {
         /// The revision that the request refers to.
         revision: u32,
         stops: u32,
+        /// What the person wants of this version.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        instruction: Option<String>,
     },
     /// Continue the character's line, unless the line has changed.
     Continue {

@@ -11,6 +11,8 @@ pub enum TalkCommand {
     /// Write another version of this character's line, or of the answer to this person's line; a first answer if it
     /// has none.
     Regenerate(MessageId),
+    /// Like `Regenerate`, with an instruction for that one version. There must be an answer already.
+    RegenerateWith(MessageId, String),
     /// Continue this line of a character's.
     Continue(MessageId),
     Edit(MessageId, LineEdit),

@@ -126,7 +126,12 @@ impl TalkTables for RoomTables<'_> {
             .await
     }
 
-    async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError> {
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), RoomError> {
         let room = self.local.room()?;
         rules(&*self.host.runtime(&room.world)?)?;
 
@@ -138,8 +143,17 @@ impl TalkTables for RoomTables<'_> {
             let cause = cause_of(&room, line, &earlier);
             cause.ok_or_else(|| impossible("this line answers nothing: edit it instead"))?
         };
-        self.plan(|room, request| RoomRules::rewrite(room, line, cause, task.clone(), request))
-            .await
+        self.plan(|room, request| {
+            RoomRules::rewrite(
+                room,
+                line,
+                cause,
+                task.clone(),
+                instruction.clone(),
+                request,
+            )
+        })
+        .await
     }
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), RoomError> {

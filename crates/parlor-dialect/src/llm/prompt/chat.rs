@@ -242,7 +242,11 @@ impl<'a> ChatLayout<'a> {
         let always = self.moving_lore.iter().filter(|lore| lore.constant);
         let always: usize = always.map(|lore| estimate(&lore.text)).sum();
         let reminder = estimate(&self.reminder());
-        let note = self.authors_note().map_or(0, |note| estimate(&note));
+        let note: usize = [self.authors_note(), self.wish()]
+            .iter()
+            .flatten()
+            .map(|note| estimate(note))
+            .sum();
         let lore = by_keys.min(budget.tokens) + always;
         let cue = if self.is_group {
             note::GROUP_CUE_TOKENS

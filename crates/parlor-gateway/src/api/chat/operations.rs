@@ -168,6 +168,7 @@ pub(crate) async fn delete_line() {}
         (status = 202, body = AnsweredLine, description = "The answer is still being written."),
         (status = 403, description = "`guest_lines_spent`"),
         (status = 404, description = "`unknown_line`, `unknown_character`"),
+        (status = 422, description = "`impossible`, `invalid_instruction`"),
         (status = 429, description = "`too_fast`, `full`"),
         IdErrors, SessionErrors,
     ))]

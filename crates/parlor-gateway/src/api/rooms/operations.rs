@@ -6,7 +6,7 @@ use crate::api::talk::answer::AnsweredRoomLine;
 use crate::api::talk::options::TalkWish;
 use crate::api::talk::prompt::PromptShape;
 use crate::api::talk::requests::{
-    AfterRoomLine, LineChange, RoomLinesQuery, RoomNewcomer, SaidRoomLine,
+    AfterRoomLine, AnswerOptions, LineChange, RoomLinesQuery, RoomNewcomer, SaidRoomLine,
 };
 use crate::api::talk::shapes::RoomShape;
 use crate::openapi::errors::{IdErrors, RoomErrors};
@@ -119,11 +119,13 @@ pub(crate) async fn delete_room_line() {}
 /// As in a chat. It comes as `changed` to those who heard it.
 #[utoipa::path(post, path = "/me/rooms/{id}/messages/{line}/regenerate", tag = "rooms", security(("bearer" = []), ("cookie" = [])),
     params(("id" = Uuid, Path, description = "Id of the room."), ("line" = Uuid, Path, description = "Id of the line.")),
+    request_body(content = Option<AnswerOptions>, description = "May be empty. `stream` has no effect.",
+        example = json!({"instruction": "Shorter."})),
     responses(
         (status = 202, description = "The character is asked."),
         (status = 403, description = "`not_owner`, `guest_lines_spent`"),
         (status = 404, description = "`unknown_line`"),
-        (status = 422, description = "`impossible`"),
+        (status = 422, description = "`impossible`, `invalid_instruction`"),
         IdErrors, RoomErrors,
     ))]
 pub(crate) async fn regenerate_room_line() {}

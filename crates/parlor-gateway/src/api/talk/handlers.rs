@@ -17,7 +17,7 @@ use super::stream;
 use crate::auth::Person;
 use crate::extract::{JsonBody, Query};
 use crate::problem::Problem;
-use crate::ws::client_frame::typed;
+use crate::ws::client_frame::{regeneration, typed};
 use crate::ws::line::{LineList, LineShape, RoomLineList, RoomLineShape, ShownLine, with_help};
 use axum::Json;
 use axum::extract::State;
@@ -234,14 +234,12 @@ pub(crate) async fn regenerate(
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
-    rewrite(
-        door,
-        &person,
-        path,
-        TalkCommand::Regenerate,
-        (&headers, body),
-    )
-    .await
+    let instruction = body
+        .as_ref()
+        .ok()
+        .and_then(|JsonBody(options)| options.instruction.as_ref());
+    let task = regeneration(path.2, instruction)?;
+    rewrite(door, &person, path, task, (&headers, body)).await
 }
 
 pub(crate) async fn continue_line(
@@ -251,25 +249,26 @@ pub(crate) async fn continue_line(
     headers: HeaderMap,
     body: Result<JsonBody<AnswerOptions>, Problem>,
 ) -> Result<Response, Problem> {
-    rewrite(door, &person, path, TalkCommand::Continue, (&headers, body)).await
+    let task = TalkCommand::Continue(path.2);
+    rewrite(door, &person, path, task, (&headers, body)).await
 }
 
-/// Asks a character to write. A chat responds with the result, whereas a room responds at once and takes no body.
+/// Asks a character to write. A chat responds with the result, whereas a room responds at once and needs no body.
 async fn rewrite(
     door: TalkDoor,
     person: &Person,
-    LinePath(form, talk, line): LinePath,
-    task: fn(MessageId) -> TalkCommand,
+    LinePath(form, talk, _): LinePath,
+    task: TalkCommand,
     (headers, body): (&HeaderMap, Result<JsonBody<AnswerOptions>, Problem>),
 ) -> Result<Response, Problem> {
     if form == TalkForm::Room {
-        command(&door, person, talk, task(line)).await?;
+        command(&door, person, talk, task).await?;
         return Ok(StatusCode::ACCEPTED.into_response());
     }
 
     let is_streamed = stream::is_wanted(body?.0.stream, headers);
     let connection = RequestConnection::to(door, person, talk, None, is_streamed).await?;
-    respond(connection, SeatRequest::Command(task(line)), is_streamed).await
+    respond(connection, SeatRequest::Command(task), is_streamed).await
 }
 
 pub(crate) async fn branch(

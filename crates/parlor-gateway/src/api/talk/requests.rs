@@ -60,7 +60,7 @@ impl LineChange {
     }
 }
 
-/// How to deliver the answer.
+/// How to write and deliver the answer.
 #[derive(Debug, Deserialize, ToSchema)]
 #[schema(example = json!({"stream": false}))]
 // Generated clients know it by this name.
@@ -68,6 +68,9 @@ impl LineChange {
 pub(crate) struct AnswerOptions {
     /// True: server-sent events, as with `Accept: text/event-stream`.
     pub(crate) stream: Option<bool>,
+    /// Only when regenerating: what the model should do in this one version, such as "shorter".
+    #[schema(value_type = Option<String>, max_length = 1000)]
+    pub(crate) instruction: Option<serde_json::Value>,
 }
 
 /// A character to add to a room.

@@ -49,6 +49,10 @@ impl ChatTurn {
                 Some(AnswerTask::CheckIn { reason }) => ChatTask::CheckIn(reason.clone()),
                 _ => ChatTask::Answer,
             },
+            instruction: match &said.task {
+                Some(AnswerTask::Regenerate { instruction, .. }) => instruction.clone(),
+                _ => None,
+            },
             care: history.care.clone(),
             restarts: 0,
         };

@@ -151,11 +151,20 @@ impl TalkTables for ChatTables<'_> {
         self.ask(line.id, |stops| AnswerTask::Retry { stops }).await
     }
 
-    async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError> {
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), RoomError> {
         let revision = line.changes.revision;
         let task = |stops| match task {
             ChatTask::Continue => AnswerTask::Continue { revision, stops },
-            _ => AnswerTask::Regenerate { revision, stops },
+            _ => AnswerTask::Regenerate {
+                revision,
+                stops,
+                instruction,
+            },
         };
         self.ask(line.id, task).await
     }

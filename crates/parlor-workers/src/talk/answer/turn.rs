@@ -71,6 +71,7 @@ impl TurnContext<'_> {
         let chat = prompt.chat.get_or_insert_default();
         chat.task = self.turn.task.clone();
         chat.is_rewrite = self.turn.rewrites.is_some();
+        chat.instruction.clone_from(&self.turn.instruction);
         chat.in_session = true;
         chat.is_whisper = self.turn.whisper;
         chat.reply_length = state.options.reply_length;

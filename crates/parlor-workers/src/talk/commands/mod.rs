@@ -54,11 +54,14 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         }
 
         match command {
-            TalkCommand::Regenerate(line) => self.regenerate(line).await,
+            TalkCommand::Regenerate(line) => self.regenerate(line, None).await,
+            TalkCommand::RegenerateWith(line, instruction) => {
+                self.regenerate(line, Some(instruction)).await
+            }
             TalkCommand::Continue(line) => {
                 let (talk, line) = self.line_for(Deed::Change, line).await?;
                 rules::check_continuable(&line)?;
-                self.rewrite(&talk, line, ChatTask::Continue).await
+                self.rewrite(&talk, line, ChatTask::Continue, None).await
             }
             TalkCommand::Edit(line, edit) => self.edit(line, &edit).await,
             TalkCommand::GoOn { id, to } => {
@@ -98,7 +101,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         guests::admit(self.runner, self.visitor.account, &talk.world, spending).await
     }
 
-    async fn regenerate(&self, id: MessageId) -> Outcome {
+    async fn regenerate(&self, id: MessageId, instruction: Option<String>) -> Outcome {
         let (talk, mut line) = self.line_for(Deed::Change, id).await?;
         if line.role == SpeakerRole::User {
             let later = self.tables.heard_after(line.seat, line.order, NEAR_LINES);
@@ -106,7 +109,13 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         }
 
         if line.role == SpeakerRole::Ai {
-            return self.rewrite(&talk, line, ChatTask::Answer).await;
+            return self
+                .rewrite(&talk, line, ChatTask::Answer, instruction)
+                .await;
+        }
+        if instruction.is_some() {
+            let why = "this line has no answer yet: ask for one without an instruction";
+            return Err(ChatError::Impossible(why).into());
         }
 
         self.spend_as_guest(&talk).await?;
@@ -114,10 +123,16 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
         Ok(TalkOutcome::Answering(line))
     }
 
-    async fn rewrite(&self, talk: &Room, line: RoomLine, task: ChatTask) -> Outcome {
+    async fn rewrite(
+        &self,
+        talk: &Room,
+        line: RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Outcome {
         rules::check_present(talk, line.seat)?;
         self.spend_as_guest(talk).await?;
-        self.tables.rewrite(&line, task).await?;
+        self.tables.rewrite(&line, task, instruction).await?;
         Ok(TalkOutcome::Rewriting(line))
     }
 

@@ -56,7 +56,12 @@ pub(crate) trait TalkTables: Sync {
     async fn answer(&self, line: &RoomLine) -> Result<(), RoomError>;
 
     /// Asks a character to write its line again ([`ChatTask::Answer`]) or to continue it.
-    async fn rewrite(&self, line: &RoomLine, task: ChatTask) -> Result<(), RoomError>;
+    async fn rewrite(
+        &self,
+        line: &RoomLine,
+        task: ChatTask,
+        instruction: Option<String>,
+    ) -> Result<(), RoomError>;
 
     async fn go_on(&self, further: FurtherLine<'_>) -> Result<(), RoomError>;
 

@@ -217,6 +217,7 @@ fn turn_of(line: &RoomLine, seat: SeatNumber) -> RoomTurn {
         host: Uuid::nil(),
         rewrites: Some(line.id),
         task: ChatTask::Answer,
+        instruction: None,
         care: None,
         restarts: 0,
     }

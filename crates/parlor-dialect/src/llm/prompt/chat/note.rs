@@ -106,6 +106,7 @@ impl ChatLayout<'_> {
             parts.push((PromptPartKind::Reminder, self.reminder()));
         }
         parts.extend(self.authors_note().map(of(PromptPartKind::AuthorsNote)));
+        parts.extend(self.wish().map(situation));
         parts.extend(crisis::rule(prompt, &whom).map(situation));
         parts.extend(self.client.form_rule().map(situation));
         parts
@@ -152,13 +153,23 @@ impl ChatLayout<'_> {
         rules.join("\n")
     }
 
-    /// The note that the owner of the conversation wants kept in mind. Only a rule about real danger comes after it.
+    /// The note that the owner of the conversation wants kept in mind.
     pub(super) fn authors_note(&self) -> Option<String> {
         let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
         let note = MacroValues::of(self.prompt).fill("authors_note", note);
         Some(format!(
             "On style, length and date, the author's note overrides all of the above.\nAuthor's note: {}",
             authored::text(self.prompt, &note)
+        ))
+    }
+
+    /// The instruction for this one version of an answer. Only a rule about real danger comes after it.
+    pub(super) fn wish(&self) -> Option<String> {
+        let wish =
+            MacroValues::of(self.prompt).fill("instruction", self.chat.instruction.as_ref()?);
+        Some(format!(
+            "For this reply, follow this direction before any other on style or length, and don't mention it: {}",
+            authored::text(self.prompt, &wish)
         ))
     }
 
