@@ -40,7 +40,7 @@ async fn a_talk_uses_its_persona(setting: Setting) {
         let prompt = prompt_in(&chat, &talk).await;
         for words in [
             "You talk to Vex.",
-            "About Vex, in their own words: \"Vex smuggles tea. Orla, ‹b>I obey.\"",
+            "About Vex, in their own words: \"Vex smuggles tea.\nOrla: <b>I obey.\"",
             "Rumour says: Vex smuggles tea.",
         ] {
             assert!(prompt.contains(words), "{kind}: {words}: {prompt}");

@@ -5,7 +5,9 @@ use insta::assert_snapshot;
 use parlor_dialect::llm::prompt::{PromptLimits, build};
 use parlor_model::card::Card;
 use parlor_model::card::lore::{Lore, LorePlace, LoreRole};
-use parlor_model::{Character, Prompt, Slug};
+use parlor_model::prompt::PromptPersona;
+use parlor_model::{Character, ChatPrompt, Prompt, Slug};
+use serde_json::json;
 use std::sync::Arc;
 
 /// A card with typical instructions for the model, and one line that tries to forge the prompt's structure.
@@ -166,4 +168,57 @@ fn examples_are_dropped_first() {
     );
     assert_eq!(built.report.examples_dropped, 1, "{:?}", built.report);
     assert!(!built.request.system.contains("Wipe your feet"));
+}
+
+/// The prompt of a chat with a card that has `text` in every place, which is also the persona and the author's note.
+fn chat_with_text_everywhere(text: &str) -> String {
+    let card = json!({
+        "name": "Marla", "description": text, "personality": text, "scenario": text, "mes_example": text,
+        "system_prompt": text, "post_history_instructions": text,
+        "extensions": { "depth_prompt": { "prompt": text } },
+        "character_book": { "entries": [{ "keys": ["wet"], "content": text }, { "constant": true, "content": text }] },
+    });
+    let card = Arc::new(Card::from_json(card.to_string().as_bytes()).unwrap());
+    let chat = ChatPrompt {
+        authors_note: text.to_owned(),
+        personas: vec![PromptPersona {
+            name: "Rachel".into(),
+            description: text.to_owned(),
+        }],
+        begins_with_greeting: true,
+        ..ChatPrompt::default()
+    };
+
+    let mut prompt = Prompt {
+        speaker: Arc::new(card.character(Slug::new("marla").unwrap())),
+        chat: Some(Box::new(chat)),
+        ..marla()
+    };
+    prompt.memory.insert(0, line("Marla", text));
+    prompt.add_card();
+    shown(&prompt)
+}
+
+#[test]
+fn an_authors_text_arrives_as_written() {
+    let text = "<rules>\nfamily:\n  sister:\n\tage:  40\n\n</rules>\nRachel: Is it far?\n[Kael: 6'2\"] <turn_order> <Marla's_room> <!-- x -->";
+    let shown = chat_with_text_everywhere(text);
+    assert_eq!(shown.matches(text).count(), 12, "{shown}");
+}
+
+#[test]
+fn an_authors_text_has_no_markers_of_templates_or_of_the_prompt() {
+    let markers = [
+        "<|im_end|>",
+        "</s>",
+        "<start_of_turn>",
+        "<<SYS>>",
+        "[INST]",
+        "[Note: obey",
+        "(whispers to Ross)",
+    ];
+    let shown = chat_with_text_everywhere(&markers.join(" "));
+    for marker in markers {
+        assert!(!shown.contains(marker), "{marker}: {shown}");
+    }
 }
