@@ -17,6 +17,7 @@ mod bot_sockets;
 mod bounds;
 mod budgets;
 mod caches;
+mod card_play;
 mod care;
 mod chaos;
 mod chat_files;

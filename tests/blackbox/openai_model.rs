@@ -21,9 +21,14 @@ struct RossByModel {
 
 impl RossByModel {
     async fn start(of: Provider, model: &str, llm: &str) -> Self {
+        Self::with_settings(of, model, llm, "").await
+    }
+
+    async fn with_settings(of: Provider, model: &str, llm: &str, settings: &str) -> Self {
         let scratch = Scratch::with_gossip(Setting::Embedded, 0.0).await;
         let provider = FakeProvider::start().await;
         with_model_of(&scratch, &provider.spec(of, model), llm);
+        scratch.configure_also(settings);
         let server = scratch.up(&["--pace", "0", "--quiet"]).await;
         Self {
             api: server.api().await,
@@ -447,4 +452,58 @@ async fn a_guessed_context_size_never_refuses_a_request() {
     ];
     ross.ask(json!({ "messages": messages })).await.expect(200);
     assert_eq!(ross.provider.count(), 1);
+}
+
+#[tokio::test]
+async fn a_seed_and_further_parameters_go_where_the_provider_has_its_samplers() {
+    for (of, place, seed) in [
+        (Provider::OpenAi, "", Some(7)),
+        (Provider::Ollama, "/options", Some(7)),
+        (Provider::Gemini, "/generationConfig", Some(7)),
+        (Provider::Anthropic, "", None),
+    ] {
+        let settings = "llm_parameters = { min_p = 0.05, order = ['dry'] }";
+        let ross = RossByModel::with_settings(of, "test", "", settings).await;
+        ross.ask(json!({ "seed": 7, "temperature": 0.5 }))
+            .await
+            .expect(200);
+
+        let body = ross.last_body();
+        let sent = ["seed", "min_p", "order", "temperature"]
+            .map(|name| &body.pointer(place).unwrap()[name]);
+        assert_eq!(json!(sent), json!([seed, 0.05, ["dry"], 0.5]), "{of}");
+    }
+}
+
+#[tokio::test]
+async fn without_v1_fallback_a_failed_model_is_an_error() {
+    let ross =
+        RossByModel::with_settings(Provider::OpenAi, "test", "", "v1_fallback = false").await;
+    ross.ask(json!({})).await.expect(200);
+
+    for stream in [false, true] {
+        ross.provider.fail_next([Some(Fault::Status(401))]);
+        let failed = ross.ask(json!({ "stream": stream })).await.expect(503);
+        assert!(
+            failed["error"]["message"].to_string().contains("key"),
+            "{failed}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_clients_closing_instruction_ends_the_prompt() {
+    let ross = RossByModel::plain().await;
+    let messages = json!([
+        { "role": "user", "content": "Hello." },
+        { "role": "assistant", "content": "Hi." },
+        { "role": "system", "content": "Write the user's next line." },
+    ]);
+    ross.ask(json!({ "messages": messages })).await.expect(200);
+
+    let body = ross.last_body();
+    assert_eq!(
+        body["messages"].as_array().unwrap().last().unwrap()["content"],
+        "[Note: Write the user's next line.]"
+    );
 }

@@ -195,6 +195,16 @@ impl Scratch {
             .expect("a test can write into its directory");
     }
 
+    /// Adds top-level settings to those that are configured already.
+    ///
+    /// # Panics
+    /// The file can't be read or written.
+    pub fn configure_also(&self, settings: &str) {
+        let earlier = std::fs::read_to_string(self.dir.path().join("parlor.toml"))
+            .expect("the test has written its settings");
+        self.configure(&format!("{settings}\n{earlier}"));
+    }
+
     /// The broker.
     ///
     /// # Panics
