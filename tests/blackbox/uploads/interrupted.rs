@@ -61,12 +61,10 @@ async fn a_world_is_taken_back_if_the_store_fails_midway() {
     assert_nothing_is_left(dir.path(), &store, &api).await;
 }
 
-#[tokio::test]
-async fn a_world_is_taken_back_if_the_server_is_killed_midway() {
-    let dir = tempfile::tempdir().unwrap();
-    let (mut server, api) = up(dir.path()).await;
+async fn kill_midway(dir: &Path) -> Connection {
+    let (mut server, api) = up(dir).await;
     let endless = format!("SELECT count(*) FROM {}", ["catalogue"; 14].join(", "));
-    let store = disturb(dir.path(), &endless);
+    let store = disturb(dir, &endless);
 
     tokio::spawn(Api::try_send(upload(&api)));
     until("half of the characters", || async {
@@ -74,6 +72,26 @@ async fn a_world_is_taken_back_if_the_server_is_killed_midway() {
     })
     .await;
     server.kill();
+    store
+}
+
+#[tokio::test]
+async fn a_character_that_is_not_of_the_killed_upload_stays() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = kill_midway(dir.path()).await;
+    store
+        .execute_batch("UPDATE catalogue SET name = 'Orla' WHERE name = 'Guest 0'")
+        .unwrap();
+
+    let (_server, api) = up(dir.path()).await;
+    api.get("/api/world-files/inn").await.expect(404);
+    assert_eq!(characters(&store), 1);
+}
+
+#[tokio::test]
+async fn a_world_is_taken_back_if_the_server_is_killed_midway() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = kill_midway(dir.path()).await;
 
     let (_server, api) = up(dir.path()).await;
     assert_nothing_is_left(dir.path(), &store, &api).await;

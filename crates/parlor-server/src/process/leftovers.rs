@@ -17,11 +17,15 @@ pub(super) async fn remove_unfinished_world(
     own.remove_unfinished_files()?;
 
     // The server may have been restarted with a world file of that name, to which the catalogue then belongs.
-    let name = own
-        .unfinished_name()
-        .filter(|name| !parts.started.contains(name));
-    if let Some(name) = name {
-        for listed in parts.store.catalogue(&name).await? {
+    if let Some((name, characters)) = own.unfinished_import()
+        && !parts.started.contains(&name)
+    {
+        // The operator may have imported other cards while the server was down.
+        let catalogue = parts.store.catalogue(&name).await?;
+        for listed in catalogue
+            .iter()
+            .filter(|listed| characters.contains(&listed.name))
+        {
             parts
                 .store
                 .remove_character(&name, &listed.slug, None)

@@ -19,7 +19,7 @@ use std::sync::Arc;
 pub const OWN_WORLDS_DIR: &str = "own-worlds";
 /// Where a world is written before it gets its name. No slug begins with a dot.
 const UNFINISHED: &str = ".unfinished";
-/// Holds the name of the unfinished world while its catalogue is being stored.
+/// Holds the name of the unfinished world while its catalogue is being stored, and then a row with each character's name.
 const IMPORTING: &str = ".importing";
 /// Where the files of removed worlds are kept.
 const REMOVED: &str = ".removed";
@@ -120,7 +120,12 @@ impl OwnWorlds {
 
     /// Writes the files of a new world, which stays hidden until it is [published](Self::publish). Only one world may be
     /// unfinished at a time.
-    pub(crate) fn write_unfinished(&self, name: &Slug, bundle: &WorldBundle) -> io::Result<()> {
+    pub(crate) fn write_unfinished(
+        &self,
+        name: &Slug,
+        bundle: &WorldBundle,
+        characters: &[String],
+    ) -> io::Result<()> {
         let unfinished = self.dir.join(UNFINISHED);
         let world_file = format!("{name}.toml");
         let files = bundle
@@ -140,7 +145,7 @@ impl OwnWorlds {
         }
 
         let mut mark = private::create(&self.dir.join(IMPORTING))?;
-        writeln!(mark, "{name}")?;
+        write!(mark, "{name}\n{}", characters.join("\n"))?;
         mark.sync_all()
     }
 
@@ -148,12 +153,12 @@ impl OwnWorlds {
         parlor_os::files::rename(&self.dir.join(UNFINISHED), &self.dir.join(name.as_str()))
     }
 
-    /// The name of a world that was never published, but may have characters in the store.
-    pub(crate) fn unfinished_name(&self) -> Option<Slug> {
-        let line = fs::read_to_string(self.dir.join(IMPORTING)).ok()?;
-        Slug::new(line.strip_suffix('\n')?)
-            .ok()
-            .filter(|name| !self.has(name))
+    /// A world that was never published, and the names of the characters that it may have put into the store.
+    pub(crate) fn unfinished_import(&self) -> Option<(Slug, Vec<String>)> {
+        let mark = fs::read_to_string(self.dir.join(IMPORTING)).ok()?;
+        let (name, characters) = mark.split_once('\n')?;
+        let name = Slug::new(name).ok().filter(|name| !self.has(name))?;
+        Some((name, characters.lines().map(str::to_owned).collect()))
     }
 
     pub(crate) fn remove_unfinished_files(&self) -> io::Result<()> {

@@ -85,7 +85,7 @@ impl EditorState {
         name: &Slug,
         bundle: WorldBundle,
     ) -> EditorResult<Vec<String>> {
-        // After a failure the catalogue is emptied, so it must have nothing else.
+        // After a failure the characters are removed by name, so the catalogue must have no others.
         let listed = self.parts.store.catalogue(name).await;
         if !listed.map_err(|error| refused(error.into()))?.is_empty() {
             return Err(taken(name));
@@ -94,10 +94,11 @@ impl EditorState {
         let own = self.own.clone();
         let slug = name.clone();
         let (world, cards) = blocking(move || {
-            let checked = check_whole(&slug, &bundle)?;
-            own.write_unfinished(&slug, &bundle)
+            let (world, cards) = check_whole(&slug, &bundle)?;
+            let characters: Vec<_> = cards.iter().map(|(_, card)| card.name()).collect();
+            own.write_unfinished(&slug, &bundle, &characters)
                 .map_err(|error| unwritable(&own.file_of(&slug), &error))?;
-            Ok(checked)
+            Ok((world, cards))
         })
         .await?;
 
