@@ -178,6 +178,7 @@ impl<Tables: TalkTables> CommandRun<'_, Tables> {
     async fn edit(&self, id: MessageId, edit: &LineEdit) -> Outcome {
         let deed = match edit {
             LineEdit::Delete => Deed::Delete,
+            LineEdit::Restore => Deed::Restore,
             _ => Deed::Change,
         };
         for _ in 0..CHANGE_TRIES_MAX {

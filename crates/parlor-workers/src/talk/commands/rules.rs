@@ -14,6 +14,7 @@ const CONTINUED_BYTES_MAX: usize = 32_000;
 pub(super) enum Deed {
     Copy,
     Change,
+    Restore,
     Delete,
 }
 
