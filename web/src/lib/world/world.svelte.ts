@@ -95,7 +95,7 @@ export class LiveWorld {
       for (const one of wereOpen) if (!still.has(one.id)) this.#known.set(one.id, { ...one, status: 'CLOSED' });
       for (const one of open.reverse()) if (!this.#known.has(one.id)) this.#known.set(one.id, one);
       this.#showActive();
-      if (this.ready) for (const message of latest.filter(({ id }) => !this.#before.has(id))) this.#hear(message);
+      if (this.ready) this.#fillGap(latest);
       else await this.#arrive(latest);
       this.error = null;
       this.ready = true;
@@ -122,6 +122,13 @@ export class LiveWorld {
     this.#early = null;
     for (const message of [...latest.filter(isOpen), ...early]) this.#hear(message);
     this.#keepAlive(LOOK_EVERY_MS);
+  }
+
+  /** A conversation may have begun and ended during a gap in the events. Then only its lines tell of it. */
+  #fillGap(latest: readonly Message[]): void {
+    const missed = latest.filter(({ id }) => !this.#before.has(id));
+    for (const id of new Set(missed.map(({ conversationId }) => conversationId))) this.#note(id);
+    for (const message of missed) this.#hear(message);
   }
 
   #keepAlive(ms: number): void {
