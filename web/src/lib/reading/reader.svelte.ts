@@ -17,10 +17,12 @@ export interface Passage<Line> {
   isReplay: boolean;
 }
 
-interface Options {
+interface Options<Line> {
   /** Whether more may be said in this thread. */
   isOpen: (thread: string) => boolean;
-  /** The most threads that can wait; a new one replaces the oldest. */
+  /** Whether the line is in a side thread, such as gossip. One conversation can cause many of them. */
+  isSide?: (line: Line) => boolean;
+  /** The most threads that can wait; a new one replaces the oldest side thread, or else the oldest of all. */
   threadsMax: number;
 }
 
@@ -33,7 +35,7 @@ const LINE_MS_MAX = 12_000;
 const PATIENCE_MS = 4_000;
 /**
  * If more threads than this are waiting, the newest is read next, because the others are long out
- * of date.
+ * of date. Side threads don't count, or they would overtake the conversation that they are about.
  */
 const IN_ORDER_MAX = 4;
 const SHOWN_MAX = 200;
@@ -64,7 +66,7 @@ export class Reader<Line extends Readable> {
   #isSpeaking = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(readonly options: Options) {}
+  constructor(readonly options: Options<Line>) {}
 
   /** Nothing is being read, and nothing waits. */
   get isIdle(): boolean {
@@ -87,7 +89,7 @@ export class Reader<Line extends Readable> {
     const isFollowed = thread === this.#thread || this.#queues.has(thread);
     const isFull = !isFollowed && this.#queues.size >= this.options.threadsMax;
     if ((isFull && !begins) || !this.#isNew(line)) return;
-    if (isFull) this.#queues.delete([...this.#queues.keys()].find((other) => other !== this.#thread) ?? '');
+    if (isFull) this.#makeRoom();
     this.#endReplay();
     this.#queues.set(thread, [...(this.#queues.get(thread) ?? []), line].slice(-WAITING_MAX));
     this.#count();
@@ -153,6 +155,16 @@ export class Reader<Line extends Readable> {
     return true;
   }
 
+  #isSide(thread: string): boolean {
+    const first = this.#queues.get(thread)?.[0];
+    return first !== undefined && this.options.isSide?.(first) === true;
+  }
+
+  #makeRoom(): void {
+    const others = [...this.#queues.keys()].filter((thread) => thread !== this.#thread);
+    this.#queues.delete(others.find((thread) => this.#isSide(thread)) ?? others[0] ?? '');
+  }
+
   #endReplay(): void {
     if (this.#replay !== null) this.#queues.delete(this.#replay);
     this.#replay = null;
@@ -194,7 +206,8 @@ export class Reader<Line extends Readable> {
 
   #next(): string | null {
     const threads = [...this.#queues].filter(([, lines]) => lines.length > 0).map(([thread]) => thread);
-    return (threads.length > IN_ORDER_MAX ? threads.at(-1) : threads[0]) ?? null;
+    const isCrowded = threads.filter((thread) => !this.#isSide(thread)).length > IN_ORDER_MAX;
+    return (isCrowded ? threads.at(-1) : threads[0]) ?? null;
   }
 
   #wait(): void {

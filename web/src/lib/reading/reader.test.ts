@@ -4,9 +4,11 @@ import { Reader, readingMs } from './reader.svelte';
 const TEXT = 'one two three four five six and so on up to it';
 const LINE_MS = 3_000;
 const line = (id: string) => ({ id, text: TEXT });
+/** Side threads have capital letters. */
+const isSide = ({ id }: { id: string }): boolean => /^[A-Z]/.test(id);
 
 function readerOf(open: readonly string[] = [], threadsMax = 8) {
-  const reader = new Reader<ReturnType<typeof line>>({ isOpen: (thread) => open.includes(thread), threadsMax });
+  const reader = new Reader<ReturnType<typeof line>>({ isOpen: (thread) => open.includes(thread), isSide, threadsMax });
   /** `a1` is the first line of the thread `a`. */
   const hear = (...ids: string[]): void => {
     for (const id of ids) reader.hear(id.slice(0, 1), line(id), id.slice(1) === '1');
@@ -65,6 +67,17 @@ describe('the reader', () => {
     hear('a1');
     vi.runAllTimers();
     expect(read()).toBe('~r1 | a1');
+  });
+
+  it.each([
+    ['BCDE', 'B1 | C1 | D1 | E1'],
+    ['BCDEFGHIJ', 'D1 | E1 | F1 | G1 | H1 | I1 | J1'],
+  ])('reads a conversation before the side threads %s that follow it', (sides, rest) => {
+    const { reader, hear, read } = readerOf();
+    reader.replay('r', ['r1', 'r2'].map(line));
+    hear('a1', ...[...sides].map((side) => `${side}1`), 'a2');
+    vi.runAllTimers();
+    expect(read()).toBe(`~r1 | a1 a2 | ${rest}`);
   });
 
   it('switches to another conversation and reads it from its beginning', () => {

@@ -33,7 +33,11 @@ export class LiveWorld {
   moods = $state.raw<ReadonlyMap<string, number>>(new Map());
   ready = $state(false);
   error = $state<string | null>(null);
-  readonly reader = new Reader<Message>({ isOpen: (id) => this.#known.get(id)?.status === 'ACTIVE', threadsMax: THREADS_MAX });
+  readonly reader = new Reader<Message>({
+    isOpen: (id) => this.#known.get(id)?.status === 'ACTIVE',
+    isSide: ({ conversationKind }) => conversationKind === 'side',
+    threadsMax: THREADS_MAX,
+  });
 
   #known = new Map<string, Conversation>();
   /** Incremented when a conversation's details arrive after its lines. */
