@@ -84,7 +84,7 @@ export function readTyped(text: string): Span[] {
 
 function partsOf(token: MarkedToken): string[] {
   if (token.type === 'list') return token.items.map(({ raw }) => raw);
-  return token.type === 'table' ? token.raw.split(/(?<=\n)/) : [];
+  return token.type === 'table' ? token.raw.split(/(?<=\n)/).filter((line) => line.trim() !== '') : [];
 }
 
 const blocksOf = (tokens: Token[], depth: number): Block[] => known(tokens).flatMap((token) => blockOf(token, depth) ?? []);
