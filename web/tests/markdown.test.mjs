@@ -51,7 +51,7 @@ async function asked(t, options) {
 
 const CODE = 'def area(r):\n    return 3.14*r*r  # a comment that is far too long for a telephone, or even for a wide bubble\n\n\tprint("<b>")';
 const RECIPE = `*She leans in, **very** close.* It is _warm_.
-2*r*r + a**2 + b**2 stays, and so does <b onclick="x()">this</b> &amp; \`that\`.
+2*r*r + a**2 + b**2 stays, and so does Vec<String> &amp; \`that\`.
 
 ## Flatbread
 
@@ -85,7 +85,7 @@ for (const colorScheme of SCHEMES) {
     finish(RECIPE);
     const words = page.locator('.line.ai[id] .words');
     const texts = (selector) => words.locator(selector).allInnerTexts();
-    assert.equal(await words.locator('p').first().innerText(), 'She leans in, very close. It is warm.\n2*r*r + a**2 + b**2 stays, and so does <b onclick="x()">this</b> &amp; that.');
+    assert.equal(await words.locator('p').first().innerText(), 'She leans in, very close. It is warm.\n2*r*r + a**2 + b**2 stays, and so does Vec<String> & that.');
     assert.deepEqual(await texts('em strong, h2, ol ul ul li, blockquote, td:nth-child(2), b'), ['very', 'Flatbread', 'fine', 'Slow is good.', '12']);
     assert.equal(await words.locator('pre').textContent(), CODE);
     const directions = await words.locator('.blocks > p, .blocks > ul > li').evaluateAll((all) => all.map((one) => getComputedStyle(one).direction));
@@ -124,12 +124,31 @@ test('a picture or link loads nothing until it is pressed', async (t) => {
   await words.getByRole('link', { name: 'A page' }).hover();
   const links = await words.locator('a').evaluateAll((all) => all.map(({ protocol, rel }) => `${protocol} ${rel}`));
   assert.deepEqual(new Set(links), new Set(['http: noopener noreferrer', 'mailto: noopener noreferrer']));
-  assert.match(await words.innerText(), /<link rel="prefetch" href="\/early"> !\[Ours\]\(\/ours.png\) \[Run\]\(javascript:alert\(1\)\)/);
+  assert.match(await words.innerText(), /!\[Ours\]\(\/ours.png\) \[Run\]\(javascript:alert\(1\)\)/);
   assert.deepEqual(await faultsOf(page, 'markdown-links'), []);
   assert.equal(await words.locator('img, link').count(), 0);
   assert.deepEqual([connections, requests.filter((url) => /cat|page$|bare|tag|early|ours/.test(new URL(url).pathname))], [0, []]);
   await words.getByRole('link', { name: 'A cat' }).click();
   await until('the picture that was pressed', () => connections > 0);
+  assert.deepEqual(page.faults, []);
+});
+
+test('HTML is folded and sanitised, and an opened fold stays open until the answer is complete', async (t) => {
+  const { page, piece, finish } = await asked(t);
+  const start = '<style>p { color: red }</style><b style="color: red" onclick="x()">Hello.</b><details><summary>Stats</summary>Coins 3 <!-- she';
+  const rest = ' lies --></details><script>x()</script>Goodbye.';
+  const shown = async (line) => (await page.locator(`${line} .words`).innerText()).replace(/\s+/g, ' ');
+  piece(start);
+  assert.equal(await until('the first piece', () => shown('.line.typing')), 'Hello. Stats');
+  await page.getByText('Stats').click();
+  assert.equal(await shown('.line.typing'), 'Hello. Stats Coins 3');
+
+  piece(rest);
+  await page.getByText('Goodbye.').waitFor();
+  assert.equal(await shown('.line.typing'), 'Hello. Stats Coins 3 Goodbye.');
+  finish(start + rest);
+  assert.equal(await shown('.line.ai[id]'), 'Hello. Stats Coins 3 Goodbye.');
+  assert.equal(await page.locator('.words :is(style, script, [style], [onclick])').count(), 0);
   assert.deepEqual(page.faults, []);
 });
 

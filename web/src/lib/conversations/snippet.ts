@@ -1,5 +1,9 @@
 // Search matches in a text.
 
+import { plainOf } from '../markdown/plain';
+import { withoutHidden } from '../markdown/tags';
+import { excerpt } from '../talks/search';
+
 export interface Part {
   text: string;
   hit: boolean;
@@ -19,4 +23,11 @@ export function marked(text: string, marks: readonly { start: number; end: numbe
   }
   add(text.length, false);
   return parts;
+}
+
+/** The server's snippet may begin inside a comment, so a line that hides something gets a new excerpt. */
+export function visibleParts(line: string, snippet: readonly Part[]): readonly Part[] {
+  if (withoutHidden(line) === line) return snippet;
+  const query = snippet.flatMap(({ text, hit }) => (hit ? text : [])).join(' ');
+  return excerpt(plainOf(line, { opensFolds: true }), query).map(({ text, isFound }) => ({ text, hit: isFound }));
 }

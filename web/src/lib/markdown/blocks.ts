@@ -1,13 +1,17 @@
-// Parses Markdown with `marked` into the blocks that the page renders. Nothing here is ever HTML,
+// Parses Markdown with `marked` into the blocks that the page renders. Tags are left to `html.ts`,
 // and unsupported syntax stays as it was written.
 
 import { Lexer, type MarkedToken, type Token, Tokenizer, type Tokens } from 'marked';
 import { hideArithmetic, showArithmetic } from './arithmetic';
+import { decodeEntities } from './entities';
+
+/** Each is the name of the element that renders it. */
+export type Style = 'em' | 'strong' | 'del' | 'u' | 'small' | 'sub' | 'sup';
 
 export type Span =
   | { kind: 'text'; text: string }
   | { kind: 'code'; text: string }
-  | { kind: 'em' | 'strong' | 'del'; spans: Span[] }
+  | { kind: Style; spans: Span[] }
   | { kind: 'link'; href: string; title: string | null; isPicture: boolean; spans: Span[] };
 
 export interface Item {
@@ -23,6 +27,8 @@ export type Block =
   | { kind: 'heading'; depth: number; spans: Span[] }
   | { kind: 'code'; language: string; text: string }
   | { kind: 'quote'; blocks: Block[] }
+  | { kind: 'centred'; blocks: Block[] }
+  | { kind: 'fold'; summary: Span[]; isOpen: boolean; blocks: Block[] }
   | { kind: 'list'; items: Item[] }
   | { kind: 'table'; align: Tokens.Table['align']; head: Row; rows: Row[] }
   | { kind: 'rule' };
@@ -49,14 +55,18 @@ class WithoutHtml extends Tokenizer {
   override def = () => undefined;
 }
 
-const newLexer = (): Lexer => new Lexer({ gfm: true, tokenizer: new WithoutHtml() });
+class WithoutIndentedCode extends WithoutHtml {
+  override code = () => undefined;
+}
+
+const newLexer = (tokenizer = new WithoutHtml()): Lexer => new Lexer({ gfm: true, tokenizer });
 const asWritten = (text: string): Span => ({ kind: 'text', text: showArithmetic(text) });
 const known = (tokens: Token[]): MarkedToken[] => tokens as MarkedToken[];
 
 /** Parses a text whose line endings have been normalised to `\n`. */
-export function readBlocks(text: string): ReadBlock[] {
+export function readBlocks(text: string, lexer = newLexer()): ReadBlock[] {
   try {
-    return known(newLexer().lex(hideArithmetic(text))).map((token) => ({
+    return known(lexer.lex(hideArithmetic(text))).map((token) => ({
       block: blockOf(token, 0),
       source: showArithmetic(token.raw),
       parts: partsOf(token).map(showArithmetic),
@@ -64,6 +74,19 @@ export function readBlocks(text: string): ReadBlock[] {
   } catch {
     // Markup that is nested thousands of levels deep overflows the stack.
     return [{ block: { kind: 'paragraph', spans: [asWritten(text)] }, source: text, parts: [] }];
+  }
+}
+
+/** Parses Markdown between tags, where indentation doesn't mean code. */
+export const readUnindented = (text: string): Block[] => readBlocks(text, newLexer(new WithoutIndentedCode())).flatMap(({ block }) => block ?? []);
+
+/** Parses Markdown in a place that can't hold blocks. */
+export function readInline(text: string): Span[] {
+  try {
+    return spansOf(newLexer().inlineTokens(hideArithmetic(text)));
+  } catch {
+    // The stack overflowed, as in `readBlocks`.
+    return [asWritten(text)];
   }
 }
 
@@ -155,6 +178,8 @@ function spansOf(tokens: Token[], depth = 0, isInLink = false): Span[] {
         return asWritten('\n');
       case 'escape':
         return asWritten(token.text);
+      case 'text':
+        return asWritten(decodeEntities(token.raw));
       case 'checkbox':
         return [];
       default:
@@ -163,10 +188,13 @@ function spansOf(tokens: Token[], depth = 0, isInLink = false): Span[] {
   });
 }
 
+/** The normalised address, or null if the page must not link to it. */
+export const linkTarget = (href: string): string | null => (URL.canParse(href) && SCHEMES.includes(new URL(href).protocol) ? new URL(href).href : null);
+
 /** An image becomes a link, because loading it would tell its host who is reading the talk. */
 function linkOf(token: Tokens.Link | Tokens.Image, depth: number): Span {
-  const href = showArithmetic(token.href);
-  if (!URL.canParse(href) || !SCHEMES.includes(new URL(href).protocol)) return asWritten(token.raw);
-  const spans = token.text.trim() === '' ? [asWritten(href)] : spansOf(token.tokens, depth, true);
-  return { kind: 'link', href: new URL(href).href, title: token.title ? showArithmetic(token.title) : null, isPicture: token.type === 'image', spans };
+  const href = linkTarget(showArithmetic(token.href));
+  if (href === null) return asWritten(token.raw);
+  const spans = token.text.trim() === '' ? [asWritten(token.href)] : spansOf(token.tokens, depth, true);
+  return { kind: 'link', href, title: token.title ? showArithmetic(token.title) : null, isPicture: token.type === 'image', spans };
 }

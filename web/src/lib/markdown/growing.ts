@@ -1,8 +1,11 @@
 // Parses an answer incrementally while it is being written. Parts that later text can't change are
 // parsed once and keep their object identity, so that they aren't rendered again. These are
-// complete blocks, and the finished items and rows of a long list or table.
+// complete blocks, and the finished items and rows of a long list or table. An answer with tags is
+// parsed as a whole, because an end tag can change the meaning of everything since its start.
 
 import { type Block, type ReadBlock, readBlocks } from './blocks';
+import { readHtml } from './html';
+import { isTag, piecesOf, sourceOf } from './tags';
 
 /** The lines of a table before its rows. */
 const HEAD_LINES = 2;
@@ -20,8 +23,12 @@ export class GrowingText {
   /**
    * Returns the blocks of `written`. This is fast if it begins with the text of the previous call.
    */
-  blocksOf(written: string): Block[] {
-    const text = written.replace(/\r\n?/g, '\n');
+  blocksOf(written: string, isGrowing = false): Block[] {
+    const pieces = piecesOf(written.replace(/\r\n?/g, '\n'), isGrowing);
+    return pieces.some(isTag) ? readHtml(pieces) : this.#readMarkdown(sourceOf(pieces));
+  }
+
+  #readMarkdown(text: string): Block[] {
     if (!text.startsWith(this.#settled)) this.#forget();
     const rest = this.#head + text.slice(this.#settled.length);
     const read = this.read(rest);

@@ -2,6 +2,8 @@
 // shows such lists without loading the Markdown parser, and a preview may be truncated anywhere.
 
 import { hideArithmetic, showArithmetic } from './arithmetic';
+import { decodeEntities } from './entities';
+import { INLINE_TAGS, isTag, piecesOf } from './tags';
 
 /** A Unicode noncharacter, used as a placeholder for code. */
 const CODE_PLACE = '\uFDD1';
@@ -25,14 +27,33 @@ function proseOf(text: string): string {
     .replace(LINE_MARKS, '')
     .replace(TABLE_ROW, (_, cells: string) => cells.replaceAll('|', '·'))
     .replace(LINK, '$1');
-  return showArithmetic(withoutEmphasis(withoutEmphasis(bare)));
+  return decodeEntities(showArithmetic(withoutEmphasis(withoutEmphasis(bare))));
 }
 
-/** Returns the text on a single line, without markup. */
-export function plainOf(line: string): string {
+function withoutTags(line: string, opensFolds: boolean): string {
+  let text = '';
+  const folds: { isOpen: boolean; isInSummary: boolean }[] = [];
+  for (const piece of piecesOf(line)) {
+    if (!isTag(piece)) {
+      if (folds.every(({ isOpen, isInSummary }) => isOpen || isInSummary)) text += piece.raw;
+      continue;
+    }
+
+    const { kind, name, attributes } = piece;
+    const fold = folds.at(-1);
+    if (name === 'details' && kind === 'start') folds.push({ isOpen: opensFolds || attributes.has('open'), isInSummary: false });
+    else if (name === 'details') folds.pop();
+    else if (name === 'summary' && fold) fold.isInSummary = kind === 'start';
+    if (!INLINE_TAGS.has(name)) text += ' ';
+  }
+  return text;
+}
+
+/** Returns the text on a single line, without markup. A closed fold gives only its summary, unless `opensFolds`. */
+export function plainOf(line: string, { opensFolds = false } = {}): string {
   // Code must keep every character, so set it aside while the markup is stripped.
   const code: string[] = [];
-  const prose = line.replace(CODE, (_, block?: string, span?: string) => {
+  const prose = withoutTags(line, opensFolds).replace(CODE, (_, block?: string, span?: string) => {
     code.push(block ?? span ?? '');
     return CODE_PLACE;
   });

@@ -3,6 +3,7 @@
 
 import { isPassing, Refusal } from '../api/client';
 import { describeError } from '../api/plain';
+import { withoutHidden } from '../markdown/tags';
 import { uuid } from '../uuid';
 import type { Speak } from '../voice/source';
 import { Connection } from './connection';
@@ -381,9 +382,11 @@ export abstract class Talk {
   }
 
   /** Of an answer that was continued, only the new part is read. */
-  #readAloud({ id, role, text, seating }: TalkLine): void {
+  #readAloud({ id, role, text: source, seating }: TalkLine): void {
     if (this.#speak === null || role !== 'ai') return;
-    const before = this.lines.find((line) => line.id === id)?.text ?? '';
+    // The new part may begin in the middle of a comment.
+    const text = withoutHidden(source);
+    const before = withoutHidden(this.lines.find((line) => line.id === id)?.text ?? '');
     const isContinued = text.length > before.length && text.startsWith(before);
     void this.#speak({ from: seating?.from ?? null, text: isContinued ? text.slice(before.length) : text });
   }

@@ -1,6 +1,8 @@
-// The words of a line that are read aloud: no stage directions, markup, code or addresses.
+// The words of a line that are read aloud: no stage directions, markup, closed folds, code or addresses.
 
-import { type Block, readBlocks, type Span } from '../markdown/blocks';
+import type { Block, Span } from '../markdown/blocks';
+import { GrowingText } from '../markdown/growing';
+import { withoutHidden } from '../markdown/tags';
 
 /** Some browsers fall silent in the middle of a longer utterance. */
 const PIECE_CHARS_MAX = 200;
@@ -28,12 +30,15 @@ function wordsOfSpans(spans: readonly Span[]): string {
   return said;
 }
 
-function wordsOfBlock(block: Block | null): string[] {
-  switch (block?.kind) {
+function wordsOfBlock(block: Block): string[] {
+  switch (block.kind) {
     case 'paragraph':
     case 'heading':
       return [wordsOfSpans(block.spans)];
+    case 'fold':
+      return block.isOpen ? [wordsOfSpans(block.summary), ...block.blocks.flatMap(wordsOfBlock)] : [];
     case 'quote':
+    case 'centred':
       return block.blocks.flatMap(wordsOfBlock);
     case 'list':
       return block.items.flatMap(({ blocks }) => blocks.flatMap(wordsOfBlock));
@@ -46,7 +51,7 @@ function wordsOfBlock(block: Block | null): string[] {
 
 /** The line's words in pieces that end with a sentence. Empty if the line has nothing to say. */
 export function spokenPieces(line: string): string[] {
-  const blocks = readBlocks(line.replace(/\r\n?/g, '\n').replace(SPANNING, '')).flatMap(({ block }) => wordsOfBlock(block));
+  const blocks = new GrowingText().blocksOf(withoutHidden(line).replace(/\r\n?/g, '\n').replace(SPANNING, '')).flatMap(wordsOfBlock);
   const words = blocks.map((text) => text.trim().replace(UNCLOSED, '').replace(BRACKETED, '').replace(UNSPEAKABLE, '')).join('\n');
 
   const pieces: string[] = [];

@@ -1,11 +1,12 @@
 <script lang="ts">
   import type { Mark } from '../../lib/api/questions';
-  import { marked } from '../../lib/conversations/snippet';
+  import { marked, visibleParts } from '../../lib/conversations/snippet';
 
-  let { text, marks }: { text: string; marks: readonly Mark[] } = $props();
+  /** `text` is the server's excerpt of `line`. */
+  let { line, text, marks }: { line: string; text: string; marks: readonly Mark[] } = $props();
 </script>
 
-{#each marked(text, marks) as part, i (i)}{#if part.hit}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}
+{#each visibleParts(line, marked(text, marks)) as part, i (i)}{#if part.hit}<mark>{part.text}</mark>{:else}{part.text}{/if}{/each}
 
 <style>
   mark {

@@ -1,10 +1,12 @@
 <script lang="ts">
   import type { Block, Item, Row } from '../../lib/markdown/blocks';
+  import type { Folds } from '../../lib/markdown/folds';
   import Code from './Code.svelte';
+  import Details from './Details.svelte';
   import Spans from './Spans.svelte';
 
   /** `tabindex` is applied to every focusable element in the blocks. */
-  let { blocks, tabindex }: { blocks: readonly Block[]; tabindex: number } = $props();
+  let { blocks, folds, tabindex }: { blocks: readonly Block[]; folds: Folds; tabindex: number } = $props();
 
   /**
    * Items that repeat the first item's number are numbered automatically. Others keep their own
@@ -13,10 +15,10 @@
   const valueOf = (item: Item, first: number | null): number | null => (item.number === first ? null : item.number);
 </script>
 
-{#snippet list(items: readonly Item[])}
+{#snippet list(items: readonly Item[], path: string)}
   {@const first = items[0]?.number ?? null}
   <svelte:element this={first === null ? 'ul' : 'ol'} start={first} style:--digits={String(items.at(-1)?.number ?? 0).length}>
-    {#each items as item}<li dir="auto" value={valueOf(item, first)}>{@render all(item.blocks)}</li>{/each}
+    {#each items as item, at}<li dir="auto" value={valueOf(item, first)}>{@render all(item.blocks, `${path}/${at}`)}</li>{/each}
   </svelte:element>
 {/snippet}
 
@@ -32,8 +34,9 @@
   A list item or quote takes its direction from its first words, but ignores elements that have
   their own `dir`.
 -->
-{#snippet all(parts: readonly Block[], dir?: 'auto')}
+{#snippet all(parts: readonly Block[], parent: string, dir?: 'auto')}
   {#each parts as block, at}
+    {@const path = `${parent}/${at}`}
     {at > 0 ? '\n\n' : ''}{#if block.kind === 'paragraph'}
       <p {dir}><Spans spans={block.spans} {tabindex} /></p>
     {:else if block.kind === 'heading'}
@@ -45,15 +48,21 @@
     {:else if block.kind === 'code'}
       <Code language={block.language} text={block.text} {tabindex} />
     {:else if block.kind === 'quote'}
-      <blockquote dir="auto">{@render all(block.blocks)}</blockquote>
+      <blockquote dir="auto">{@render all(block.blocks, path)}</blockquote>
+    {:else if block.kind === 'centred'}
+      <div class="centred">{@render all(block.blocks, path, dir)}</div>
+    {:else if block.kind === 'fold'}
+      <Details summary={block.summary} isOpen={folds.get(path) ?? block.isOpen} onchange={(isOpen) => folds.set(path, isOpen)} {tabindex}>
+        {@render all(block.blocks, path, 'auto')}
+      </Details>
     {:else if block.kind === 'list'}
-      {@render list(block.items)}
+      {@render list(block.items, path)}
     {:else if block.kind === 'table'}
       <!-- A region that scrolls must be reachable by keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <div class="wide" dir="auto" {tabindex}>
         <table>
-          <thead>{@render row(block.head, 'th', block.align)}</thead>
+          {#if block.head.length > 0}<thead>{@render row(block.head, 'th', block.align)}</thead>{/if}
           <tbody>{#each block.rows as cells}{@render row(cells, 'td', block.align)}{/each}</tbody>
         </table>
       </div>
@@ -63,14 +72,14 @@
   {/each}
 {/snippet}
 
-<div class="blocks">{@render all(blocks, 'auto')}</div>
+<div class="blocks">{@render all(blocks, '', 'auto')}</div>
 
 <style>
   .blocks {
     white-space: normal;
     unicode-bidi: isolate;
   }
-  :is(.blocks, blockquote) > :global(* + *) {
+  :is(.blocks, .centred, blockquote) > :global(* + *) {
     margin-top: 0.6em;
   }
   li > :global(* + *),
@@ -119,6 +128,9 @@
     border: 0;
     border-top: 1px solid color-mix(in srgb, currentColor 25%, transparent);
   }
+  .centred {
+    text-align: center;
+  }
   .wide {
     overflow-x: auto;
     scrollbar-width: thin;
@@ -135,6 +147,7 @@
     border: 1px solid color-mix(in srgb, currentColor 20%, transparent);
     text-align: start;
     vertical-align: top;
+    white-space: pre-line;
   }
   th {
     background: color-mix(in srgb, currentColor 5%, transparent);

@@ -34,6 +34,10 @@
   em em {
     color: inherit;
   }
+  sub,
+  sup {
+    line-height: 0;
+  }
   code {
     padding: 0.1em 0.3em;
     border-radius: var(--round-s);

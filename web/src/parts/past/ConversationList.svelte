@@ -163,7 +163,7 @@
       {#each page.items as { message, conversation, snippet } (message.id)}
         <li class="found">
           <a href={to.message(conversation.id, message.id)}>
-            <span class="speech words"><Snippet text={snippet.text} marks={snippet.marks} /></span>
+            <span class="speech words"><Snippet line={message.text} text={snippet.text} marks={snippet.marks} /></span>
             <span class="soft where">
               {message.from} to {names(message.to)}{conversation.topic ? `, about ${conversation.topic}` : ''}
               · <time datetime={message.createdAt} title={fullTime(message.createdAt)}>{ago(message.createdAt, clock.now)}</time>

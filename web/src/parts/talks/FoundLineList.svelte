@@ -17,7 +17,7 @@
           <bdi class="soft place">{place}</bdi>
           <time class="soft figure" datetime={at} title={fullTime(at)}>{ago(at, Math.max(clock.now, Date.parse(at)))}</time>
         </span>
-        <span class="speech">{#each excerpt(plainOf(text), query) as piece, i (i)}{#if piece.isFound}<mark>{piece.text}</mark>{:else}{piece.text}{/if}{/each}</span>
+        <span class="speech">{#each excerpt(plainOf(text, { opensFolds: true }), query) as piece, i (i)}{#if piece.isFound}<mark>{piece.text}</mark>{:else}{piece.text}{/if}{/each}</span>
       </a>
     </li>
   {/each}

@@ -1,5 +1,6 @@
 <script lang="ts">
   import { casts } from '../../lib/casts.svelte';
+  import { plainOf } from '../../lib/markdown/plain';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
@@ -30,7 +31,7 @@
 
 <li class="introduction">
   <TalkFace of={faces} size="6rem" />
-  {#if isForTwo && cast[0]?.about}<p class="speech about">{cast[0].about}</p>{/if}
+  {#if isForTwo && cast[0]?.about}<p class="speech about">{plainOf(cast[0].about)}</p>{/if}
   <p class="soft note">
     {isForTwo && (character || slugs[0]) ? `${company.name} is an AI character: no person writes their lines.` : 'No person writes the lines of those marked AI.'}
     {#if world?.model === null && !world.mystery}Here they are scripted, without a language model: expect good manners, not real answers.{/if}

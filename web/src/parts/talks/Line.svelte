@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
+  import { piecesOf, sourceOf } from '../../lib/markdown/tags';
   import Names from '../Names.svelte';
   import AiMark from './AiMark.svelte';
   import TypingDots from './TypingDots.svelte';
@@ -49,7 +50,7 @@
     </p>
     {#if editor}
       {@render editor()}
-    {:else if stage === 'typing' && text === ''}
+    {:else if stage === 'typing' && sourceOf(piecesOf(text, true)) === ''}
       <TypingDots />
     {:else}
       <div class="words" class:speech={by === 'ai'} dir="auto" aria-busy={isGrowing}><Words {text} isAnswer={by === 'ai'} {isGrowing} /></div>

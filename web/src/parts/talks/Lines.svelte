@@ -24,6 +24,7 @@
   import RecalledSheet from './notebook/RecalledSheet.svelte';
   import TalkFace from './TalkFace.svelte';
   import WithheldMark from './WithheldMark.svelte';
+  import Words from './Words.svelte';
 
   let { talk, company, onsay }: { talk: AnyTalk; company: Company; onsay: (text: string) => void } = $props();
 
@@ -139,7 +140,7 @@
       <li class="missed soft">Something was said that you didn’t hear</li>
     {/if}
     {#if !one.isDeleted && one.role === 'narrator'}
-      <li id={anchorOf(one.id)} class="narration speech" dir="auto">{one.text}</li>
+      <li id={anchorOf(one.id)} class="narration speech" dir="auto"><Words text={one.text} isAnswer /></li>
       {#if one.withheld}<li class="narration-mark">{@render markOf(one)}</li>{/if}
     {:else if !one.isDeleted}
       {@render said(one)}

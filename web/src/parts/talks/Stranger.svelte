@@ -29,7 +29,7 @@
 {#if found}
   <SignIn
     title={found.name}
-    lead={isTalk ? 'Sign in, and your talk goes on where it was.' : about || plainOf(found.greeting ?? '') || 'Sit down with them.'}
+    lead={isTalk ? 'Sign in, and your talk goes on where it was.' : plainOf(about || '') || plainOf(found.greeting ?? '') || 'Sit down with them.'}
     asGuest={world?.guests && !isTalk ? `Talk with ${found.name}` : undefined}
   >
     {#snippet picture()}<TalkFace of={{ name: found.name, character: found.id }} size="8rem" />{/snippet}

@@ -1,5 +1,7 @@
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { readTyped } from '../../lib/markdown/blocks';
+  import { foldsFor, handOverFolds } from '../../lib/markdown/folds';
   import { GrowingText } from '../../lib/markdown/growing';
   import { paced } from '../../lib/markdown/paced.svelte';
   import Blocks from '../markdown/Blocks.svelte';
@@ -23,7 +25,12 @@
     () => isGrowing,
   );
   const shownText = $derived(shown.text);
-  const blocks = $derived(growing.blocksOf(shownText));
+  const blocks = $derived(growing.blocksOf(shownText, isGrowing));
+
+  const folds = untrack(() => foldsFor(text));
+  $effect(() => {
+    if (isGrowing) handOverFolds(shownText, folds);
+  });
 </script>
 
-{#if isAnswer}<Blocks {blocks} tabindex={isGrowing ? -1 : 0} />{:else}<Spans spans={readTyped(text)} />{/if}
+{#if isAnswer}<Blocks {blocks} {folds} tabindex={isGrowing ? -1 : 0} />{:else}<Spans spans={readTyped(text)} />{/if}
