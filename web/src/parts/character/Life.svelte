@@ -7,6 +7,7 @@
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
   import Later from '../Later.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
   import Scale from './Scale.svelte';
 
   /** What a character has said, whom and what they like, and where they have been. */
@@ -29,7 +30,7 @@
         <h2 id="best">Their best lines</h2>
         <ul class="quotes">
           {#each bestLines as { id, conversationId, content, at } (id)}
-            <li><p class="speech">{content}</p><a class="soft small" href={to.message(conversationId, id)}>{ago(at, clock.now)}, in this conversation</a></li>
+            <li><p class="speech"><Emphasised text={content} /></p><a class="soft small" href={to.message(conversationId, id)}>{ago(at, clock.now)}, in this conversation</a></li>
           {/each}
         </ul>
         {#if bestLines.length === 0}<p class="soft">They have said nothing yet. <a href={to.world(world.name)}>Look in</a>, and they may.</p>{/if}

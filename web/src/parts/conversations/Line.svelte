@@ -4,6 +4,7 @@
   import { fullTime, names, timeOfDay } from '../../lib/format';
   import { noteKind } from '../../lib/conversations/kinds';
   import Face from '../Face.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
 
   interface Props {
     message: Message;
@@ -35,7 +36,7 @@
         {timeOfDay(message.createdAt)}
       </button>
     </p>
-    <p class="speech words">{message.text}</p>
+    <p class="speech words"><Emphasised text={message.text} /></p>
     {#if message.heardFrom.length > 0}<p class="note soft">heard from {names(message.heardFrom)}</p>{/if}
     {#if message.fallback}<p class="note soft">a scripted line, in place of the language model</p>{/if}
   </div>

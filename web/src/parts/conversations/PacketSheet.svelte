@@ -5,6 +5,7 @@
   import { searchWordsOf } from '../../lib/knows/words';
   import { legs } from '../../lib/conversations/legs';
   import { to } from '../../lib/route';
+  import Emphasised from '../markdown/Emphasised.svelte';
   import Legs from './Legs.svelte';
   import Sheet from '../Sheet.svelte';
 
@@ -53,7 +54,7 @@
 
 <Sheet title="{message.from} to {message.kind === 'aside' ? 'the room' : names(message.to)}" about="What went over the bus" {onclose}>
   <div class="parts">
-    <blockquote class="speech">{message.text}</blockquote>
+    <blockquote class="speech"><Emphasised text={message.text} /></blockquote>
     <p class="links">
       <a class="button small" href={to.message(message.conversationId, message.id)} onclick={onclose}>In its conversation</a>
       {#if world && words}<a class="button small" href={to.knows(world, words)} onclick={onclose}>Who knows this?</a>{/if}

@@ -7,6 +7,7 @@
   import { to } from '../../lib/route';
   import type { Quote } from '../../lib/feed/posts.svelte';
   import Face from '../Face.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
   import Self from './PostCard.svelte';
 
   interface Props {
@@ -59,9 +60,9 @@
         <time class="soft" datetime={post.createdAt} title={fullTime(post.createdAt)}>{ago(post.createdAt, clock.now)}</time>
       </p>
       {#if quote}
-        <blockquote class="soft"><span class="hidden-text">In reply to </span><a class="from" href={to.feed(world, quote.author)}>{quote.author}</a> <span class="speech">{quote.text}</span></blockquote>
+        <blockquote class="soft"><span class="hidden-text">In reply to </span><a class="from" href={to.feed(world, quote.author)}>{quote.author}</a> <span class="speech"><Emphasised text={quote.text} /></span></blockquote>
       {/if}
-      <p class="speech words">{post.text}</p>
+      <p class="speech words"><Emphasised text={post.text} /></p>
       <p class="counts soft figure">
         {#if post.replies > 0 && depth < DEPTH_MAX}
           <button type="button" aria-expanded={open} onclick={() => (open = !open)}>{plural(post.replies, 'reply', 'replies')}</button>

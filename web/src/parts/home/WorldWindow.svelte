@@ -8,6 +8,7 @@
   import { offerPictures } from '../../lib/pictures';
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
   import Backdrop from './Backdrop.svelte';
 
   let { world, isWide }: { world: World; isWide: boolean } = $props();
@@ -51,7 +52,7 @@
     <div class="said">
       {#if line}
         <p class="by"><span class="name">{line.by}</span>{#if mark}<span class="mark" class:now={mark === 'Live'}>{mark}</span>{/if}</p>
-        <p class="speech words">{line.text}</p>
+        <p class="speech words"><Emphasised text={line.text} /></p>
       {:else}
         <p class="speech words">{quiet || (world.paused ? 'Paused: nobody says a word just now.' : '…')}</p>
       {/if}

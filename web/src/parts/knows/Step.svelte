@@ -4,6 +4,7 @@
   import { type Branch, hasTime } from '../../lib/knows/trees';
   import { to } from '../../lib/route';
   import Face from '../Face.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
   import Names from '../Names.svelte';
   import Step from './Step.svelte';
 
@@ -31,13 +32,13 @@
       {#if hasTime(line)}<time class="soft small figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, clock.now)}</time>{/if}
     </p>
     {#if line.talk === 'world'}
-      <a class="speech words" dir="auto" href={to.message(line.conversationId, line.id)} title="Open the line in its conversation">{line.text}</a>
+      <a class="speech words" dir="auto" href={to.message(line.conversationId, line.id)} title="Open the line in its conversation"><Emphasised text={line.text} /></a>
     {:else if isFact}
-      <p class="speech words" dir="auto">{line.text}</p>
+      <p class="speech words" dir="auto"><Emphasised text={line.text} /></p>
     {:else}
       <details>
         <summary class="soft">Open the line, from a private {line.talk === 'room' ? 'room' : 'talk'}</summary>
-        <p class="speech words" dir="auto">{line.text}</p>
+        <p class="speech words" dir="auto"><Emphasised text={line.text} /></p>
       </details>
     {/if}
     {#if newTo.length > 0 && !isFact}<p class="small news">News to <Names names={some(newTo)} /></p>{/if}

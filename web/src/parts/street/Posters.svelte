@@ -3,6 +3,7 @@
   import { questions } from '../../lib/api/questions';
   import { to } from '../../lib/route';
   import type { LiveWorld } from '../../lib/world/world.svelte';
+  import Emphasised from '../markdown/Emphasised.svelte';
 
   let { world, live }: { world: string; live: LiveWorld } = $props();
 
@@ -32,7 +33,7 @@
 <div class="pavement">
   <ul class="posters" aria-label="The latest posts">
     {#each posts.value?.items ?? [] as { author, text }, place (place)}
-      <li><a href={to.feed(world, author)}><b class="by">{author}</b> <span class="speech">{text}</span></a></li>
+      <li><a href={to.feed(world, author)}><b class="by">{author}</b> <span class="speech"><Emphasised text={text} /></span></a></li>
     {:else}
       {#if posts.value}<li class="blank"><span class="speech">What they post for all to read is put up here.</span></li>{/if}
     {/each}

@@ -3,6 +3,7 @@
   import { to } from '../../../lib/route';
   import { talkList } from '../../../lib/talks/list.svelte';
   import type { Entry } from '../../../lib/talks/notebook';
+  import Emphasised from '../../markdown/Emphasised.svelte';
 
   interface Props {
     entry: Entry;
@@ -22,7 +23,7 @@
   const path = $derived(listed?.path ?? (entry.talk_id && character && talkList().hasOlder ? to.chatWith(character, entry.talk_id) : null));
 </script>
 
-<p class="speech" dir="auto">{entry.text}</p>
+<p class="speech" dir="auto"><Emphasised text={entry.text} /></p>
 <p class="soft origin">
   {origin} · <time datetime={entry.at} title={fullTime(entry.at)}>{wholeDate(entry.at)}</time>
   {#if path}· <a href={path} title={listed?.title} onclick={onleave}>Open the talk</a>{/if}

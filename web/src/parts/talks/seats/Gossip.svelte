@@ -3,6 +3,7 @@
   import { clock } from '../../../lib/clock.svelte';
   import { fullTime, moment } from '../../../lib/format';
   import { rooms, type RoomLine } from '../../../lib/talks/rooms';
+  import Emphasised from '../../markdown/Emphasised.svelte';
   import Names from '../../Names.svelte';
 
   interface Props {
@@ -59,7 +60,7 @@
           <b class="from">{line.from}</b> told <Names names={line.to} />
           <time class="soft figure" datetime={line.timestamp} title={fullTime(line.timestamp)}>{moment(line.timestamp, clock.now)}</time>
         </p>
-        <p class="speech">{line.content}</p>
+        <p class="speech"><Emphasised text={line.content} /></p>
       </li>
     {/each}
   </ol>
