@@ -239,3 +239,27 @@ test('notebook entries can be corrected, pinned, added and forgotten, and an ans
   assert.deepEqual(page.faults, []);
   await page.context().close();
 });
+
+test('another answer takes an instruction, which is never cut and applies only once', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  replies.splice(0, replies.length, 'Of course.', 'Never.', 'Perhaps.');
+  await say(page, 'Lend me the suit.');
+  await lastIs(page, 'Of course.');
+
+  await press(page, 'With an instruction');
+  await page.keyboard.insertText('x'.repeat(1_001));
+  await page.keyboard.press('Enter');
+  await page.getByRole('alert').getByText('This has 1,001 characters').waitFor();
+
+  await page.getByLabel('Instruction for another answer').fill('He refuses flatly');
+  await page.keyboard.press('Enter');
+  await page.getByText('2 of 2').waitFor();
+  assert.match(asked, /He refuses flatly/);
+
+  await press(page, 'Another answer');
+  await page.getByText('3 of 3').waitFor();
+  assert.doesNotMatch(asked, /He refuses flatly/);
+  assert.deepEqual(page.faults, []);
+  await page.context().close();
+});

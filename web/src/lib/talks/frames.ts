@@ -19,7 +19,8 @@ export type Frame =
 
 /** What a person does with a line that was said. */
 export type Command =
-  | { type: 'regenerate' | 'continue' | 'delete' | 'branch'; line: string }
+  | { type: 'regenerate'; line: string; instruction?: string }
+  | { type: 'continue' | 'delete' | 'branch'; line: string }
   | { type: 'choose'; line: string; version: number };
 
 /** A line that the server does not have yet. Its id makes it safe to resend. */

@@ -4,18 +4,20 @@
   interface Props {
     Icon: Component<{ size: number; 'aria-hidden': 'true' }>;
     label: string;
-    onclick: () => unknown;
+    onclick: (button: HTMLElement) => unknown;
     isOff?: boolean;
     /** Only its icon is shown. */
     isPlain?: boolean;
+    /** Whether the form that it opens is shown. */
+    isExpanded?: boolean;
   }
-  let { Icon, label, onclick, isOff = false, isPlain = false }: Props = $props();
+  let { Icon, label, onclick, isOff = false, isPlain = false, isExpanded }: Props = $props();
 </script>
 
 <!--
   Uses aria-disabled, because a disabled button would lose the focus while the answer is written.
 -->
-<button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} onclick={() => isOff || onclick()}>
+<button type="button" title={isPlain ? label : undefined} aria-disabled={isOff} aria-expanded={isExpanded} onclick={({ currentTarget }) => isOff || onclick(currentTarget)}>
   <Icon size={15} aria-hidden="true" /><span class:hidden-text={isPlain}>{label}</span>
 </button>
 

@@ -3,6 +3,7 @@
   import Copy from '@lucide/svelte/icons/copy';
   import Check from '@lucide/svelte/icons/check';
   import GitBranch from '@lucide/svelte/icons/git-branch';
+  import MessageSquarePlus from '@lucide/svelte/icons/message-square-plus';
   import Pencil from '@lucide/svelte/icons/pencil';
   import RefreshCw from '@lucide/svelte/icons/refresh-cw';
   import Trash2 from '@lucide/svelte/icons/trash-2';
@@ -13,6 +14,7 @@
   import { copy } from '../../lib/talks/clipboard';
   import { anchorOf, type TalkLine } from '../../lib/talks/lines';
   import type { Action, Talk } from '../../lib/talks/talk.svelte';
+  import InstructionForm from './InstructionForm.svelte';
   import LineTool from './LineTool.svelte';
   import Versions from './Versions.svelte';
 
@@ -31,16 +33,33 @@
   const address = $derived(`${location.origin}${talk.path}#${anchorOf(line.id)}`);
   /** The text that is on the clipboard. */
   let copied = $state<string | null>(null);
+  /** The button that opened the form for an instruction, or null while the form is closed. */
+  let opener = $state<HTMLElement | null>(null);
+  /** It is kept after sending, so that it can be tried again or refined. */
+  let draft = $state('');
 
   const may = (action: Action): boolean => talk.state !== 'ended' && talk.allows(action, line);
   const send = (type: 'regenerate' | 'continue' | 'branch') => () => talk.command({ type, line: line.id });
   const choose = (version: number) => talk.command({ type: 'choose', line: line.id, version });
   const copier = (text: string) => async () => (copied = (await copy(text)) ? text : null);
+
+  function closeForm(): void {
+    opener?.focus();
+    opener = null;
+  }
+
+  function instruct(instruction: string): void {
+    talk.command({ type: 'regenerate', line: line.id, instruction });
+    closeForm();
+  }
 </script>
 
 <div class="tools" class:open={isOpen} role="group" aria-label="Actions for this line">
   {#if line.versions && may('choose')}<Versions of="answer" {...line.versions} {isHeld} onchoose={choose} />{/if}
-  {#if may('regenerate')}<LineTool Icon={RefreshCw} label="Another answer" onclick={send('regenerate')} isOff={isHeld} />{/if}
+  {#if may('regenerate')}
+    <LineTool Icon={RefreshCw} label="Another answer" onclick={send('regenerate')} isOff={isHeld} />
+    <LineTool Icon={MessageSquarePlus} label="With an instruction" isPlain={!isOpen} isExpanded={opener !== null} onclick={(button) => (opener = opener ? null : button)} isOff={isHeld} />
+  {/if}
   {#if isOpen}
     {#if may('continue')}<LineTool Icon={ChevronsRight} label="Continue" onclick={send('continue')} isOff={isHeld} />{/if}
     {#if may('edit')}<LineTool Icon={Pencil} label="Edit" onclick={() => onwant('edit')} isOff={isAway} />{/if}
@@ -53,6 +72,7 @@
     {#if may('delete')}<LineTool Icon={Trash2} label="Delete this line" onclick={() => onwant('delete')} isOff={isAway} />{/if}
   {/if}
 </div>
+{#if opener && may('regenerate')}<InstructionForm bind:text={draft} {isHeld} onsend={instruct} onclose={closeForm} />{/if}
 
 <style>
   .tools {
