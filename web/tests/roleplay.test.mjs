@@ -53,6 +53,11 @@ const CHAT = file(
   { name: 'Tony Stark', is_user: false, send_date: 'June 5, 2024 3:12pm', mes: 'Welcome back.' },
   { name: 'Ann', is_user: true, send_date: 'June 5, 2024 3:13pm', mes: 'My boat is called Marzipan.' },
 );
+const GROUP = file(
+  'group.jsonl',
+  { name: 'Tony Stark', original_avatar: 'Tony.png', is_system: true, mes: 'The code is Quince.' },
+  { name: 'Ines Okafor', original_avatar: 'Ines.png', mes: 'The ferry is late.' },
+);
 
 async function checkAtAllSizes(page, name) {
   for (const size of SIZES) {
@@ -229,5 +234,22 @@ test('a chat is imported, continued and downloaded again', async () => {
   await press(page, 'This talk: title, note and more');
   const rows = (await downloaded(page, 'Download for SillyTavern')).trim().split('\n');
   assert.deepEqual(rows.slice(1).map((row) => JSON.parse(row).mes), (await lines(page)).map(([, words]) => words));
+  await end(page);
+});
+
+test('a group chat opens as a room, where its hidden line can be restored', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  await press(page, 'This talk: title, note and more');
+  await page.getByLabel('Import a chat').setInputFiles(GROUP);
+  await page.getByRole('link', { name: 'Open the imported talk' }).click();
+  await page.waitForURL(/\/rooms\//);
+
+  const mark = page.getByText('it was hidden in the imported chat');
+  await mark.waitFor();
+  await press(page, 'Restore');
+  await mark.waitFor({ state: 'detached' });
+  await say(page, 'Ines, what did he say?');
+  await until('the restored line in a prompt', () => prompts.some((prompt) => prompt.includes('The code is Quince.')));
   await end(page);
 });

@@ -133,7 +133,8 @@ export abstract class Talk {
   }
 
   mayRestore(line: TalkLine): boolean {
-    return this.state !== 'ended' && (line.withheld === 'removed' || (line.withheld === 'taken_back' && this.permits('edit', line)));
+    const isForEditors = line.withheld === 'taken_back' || line.withheld === 'hidden';
+    return this.state !== 'ended' && (line.withheld === 'removed' || (isForEditors && this.permits('edit', line)));
   }
 
   /** Loads the latest lines, and connects. */

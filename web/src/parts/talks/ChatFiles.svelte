@@ -42,15 +42,19 @@
   <div>
     <label class="label" for="chat-file">Import a chat from Parlor or SillyTavern</label>
     <FileField id="chat-file" aria-describedby="chat-file-about" onfiles={bring} />
-    <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it.</p>
+    <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it. For a group chat, import the cards of all its characters first.</p>
   </div>
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div role="status">
     {#if isBusy}
       <p>Importing …</p>
     {:else if imported}
-      {@const { id, character_id, lines } = imported.session}
-      <p>Imported {plural(lines, 'line')}. <a href={to.chatWith(character_id, id)}>Open the imported talk</a></p>
+      {#if imported.session}
+        {@const { id, character_id, lines } = imported.session}
+        <p>Imported {plural(lines, 'line')}. <a href={to.chatWith(character_id, id)}>Open the imported talk</a></p>
+      {:else if imported.room}
+        <p>Imported the group chat. <a href={to.room(imported.room.id)}>Open the imported talk</a></p>
+      {/if}
       {#each imported.notes as note (note)}<p class="soft">{note}</p>{/each}
     {/if}
   </div>

@@ -22,6 +22,7 @@
   const REASONS: Record<Withheld, string> = {
     taken_back: 'it repeats or answers words that were edited or deleted',
     removed: 'you removed or corrected it in the notebook',
+    hidden: 'it was hidden in the imported chat',
     forgotten: 'somebody else asked for it to be forgotten',
     rewound: 'it was said after the save that you loaded',
     private: 'it isn’t shared with everybody here',
