@@ -194,7 +194,7 @@ fn chat_endpoint(app: &AppState) -> Router {
             None => elsewhere::refused(routes, app.clone()),
         };
     };
-    chat_router(ChatEndpoint {
+    let endpoint = ChatEndpoint {
         worlds: app.worlds.clone(),
         chat: chat.clone(),
         auth: app.auth.clone(),
@@ -203,12 +203,13 @@ fn chat_endpoint(app: &AppState) -> Router {
         limits: app.limits.chat,
         text_bytes_max: app.limits.text_bytes_max,
         shutdown: app.shutdown.clone(),
-    })
+    };
+    chat_router(routes::chat_talk(), endpoint)
 }
 
 /// The chat routes, over WebSocket and HTTP.
-pub(crate) fn chat_router(chat: ChatEndpoint) -> Router {
-    Router::from(routes::chat_talk().with_state(chat.clone()))
+pub(crate) fn chat_router(routes: OpenApiRouter<ChatEndpoint>, chat: ChatEndpoint) -> Router {
+    Router::from(routes.with_state(chat.clone()))
         .route_layer(from_fn_with_state(
             chat.auth.clone(),
             last_use::record_request,

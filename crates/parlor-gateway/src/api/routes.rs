@@ -89,6 +89,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(served_by(patch(talk::change), routes!(of_chat::rename_session)))
         .routes(served_by(delete(talk::delete), routes!(of_chat::delete_session)))
         .routes(routes!(sessions::files::export_session))
+        .routes(routes!(sessions::files::import_session))
         .routes(routes!(sessions::admin::sessions_of))
         .routes(routes!(sessions::admin::messages_of))
         .routes(routes!(chat::search::search_own_talks))
@@ -251,7 +252,6 @@ pub(crate) fn chat_characters() -> OpenApiRouter<AppState> {
 pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
     OpenApiRouter::new()
         .routes(routes!(sessions::begin_session))
-        .routes(routes!(sessions::files::import_session))
         .routes(served_by(post(talk::say), routes!(of_chat::say)))
         .routes(served_by(post(talk::stop), routes!(of_chat::stop_answer)))
         .routes(served_by(
@@ -282,6 +282,12 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
             post(talk::branch),
             routes!(of_chat::branch_session),
         ))
+}
+
+/// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat
+/// becomes a room, and only gateways have rooms.
+pub(crate) fn chat_role() -> OpenApiRouter<ChatEndpoint> {
+    chat_talk().routes(routes!(sessions::files::import_session))
 }
 
 /// Signing up, in and out: the role `auth`.
