@@ -23,9 +23,10 @@ pub(crate) fn lorebooks(bytes: &[u8]) {
 }
 
 pub(crate) fn chats(bytes: &[u8]) {
-    if let Ok(read) = read_transcript(bytes) {
+    if let Ok(read) = read_transcript(bytes, "Orla") {
         let written = TranscriptFile::Parlor.write(&read.chat);
-        let again = read_transcript(written.as_bytes()).expect("what is written can be read");
+        let again =
+            read_transcript(written.as_bytes(), "Orla").expect("what is written can be read");
         assert_eq!(again.chat.lines.len(), read.chat.lines.len());
     }
 }

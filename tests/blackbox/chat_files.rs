@@ -14,6 +14,18 @@ const TAVERN: &str = r#"{"user_name":"unused","character_name":"unused","chat_me
 {"name":"Ann","is_user":true,"send_date":"2024-06-05T15:15:00.000Z","mes":"Will you sail with me?"}
 "#;
 
+const GROUP: &str = r#"{"name":"Orla","original_avatar":"Orla.png","mes":"The ferry is late."}
+{"name":"Maeve","original_avatar":"Maeve.png","mes":"It always is."}
+"#;
+
+/// Follows the lines of a chat or of a group.
+const HIDDEN_AND_STRAY: &str = r#"{"name":"Ann","is_user":true,"is_system":true,"mes":"My parrot is called Quince."}
+{"name":"Tony Stark","mes":"I am watching you.","extra":{"api":"manual"}}
+{"name":"Ann","is_user":true,"mes":{"message":"Who was that?"}}
+{"name":"System","is_system":true,"mes":"A bell tolls.","extra":{"type":"narrator"}}
+{"name":"Ann","is_user":true,"is_system":true,"mes":"Quince is a green parrot."}
+"#;
+
 /// Ann, who has just made Orla.
 async fn ann_with_orla(api: &Api) -> Guest {
     let ann = Guest::up(api, "Ann").await;
@@ -76,12 +88,95 @@ async fn an_imported_chat_is_history(setting: Setting) {
         "{prompt}"
     );
 
+    a_group_becomes_a_room(&chat, &ann).await;
+    hidden_lines_wait_to_be_restored(&chat, &ann, "session", TAVERN).await;
+    hidden_lines_wait_to_be_restored(&chat, &ann, "room", GROUP).await;
+
     let told = || String::from_iter(receiver.received().into_iter().map(|request| request.body));
     until("the new line is delivered", || async {
-        told().contains("Well?")
+        told().contains("Well?") && told().contains("Maeve, shall we walk?")
     })
     .await;
     assert!(!told().contains("A sweet name."), "{}", told());
+    assert!(!told().contains("It always is."), "{}", told());
+}
+
+async fn a_group_becomes_a_room(chat: &ModelChat, ann: &Guest) {
+    let api = &chat.api;
+    let refusal = import(chat, ann, GROUP).await.expect(422);
+    assert_eq!(refusal["missing"], json!(["Maeve"]));
+    assert!(text(&refusal["detail"]).contains("(Maeve)"), "{refusal}");
+    assert_eq!(
+        ann.0.get(api, "/me/rooms").await.expect(200)["items"],
+        json!([])
+    );
+
+    let maeve = json!({ "name": "Maeve", "system_prompt": "A sailor.", "visibility": "private" });
+    ann.ask(api, Method::POST, "/api/characters", maeve)
+        .await
+        .expect(201);
+    let imported = import(chat, ann, GROUP).await.expect(201);
+    assert_eq!(imported["room"]["greeting"], Value::Null);
+
+    let path = format!("/me/rooms/{}/messages", text(&imported["room"]["id"]));
+    let line = json!({ "content": "Maeve, shall we walk?" });
+    ann.ask(api, Method::POST, &path, line).await.expect(200);
+    let lines = ann.0.get(api, &path).await.expect(200);
+    let speakers = lines["items"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|line| text(&line["from"]));
+    assert_eq!(Vec::from_iter(speakers), ["Orla", "Maeve", "Ann", "Maeve"]);
+    assert!(chat.prompts().concat().contains("Orla: The ferry is late."));
+}
+
+async fn hidden_lines_wait_to_be_restored(chat: &ModelChat, ann: &Guest, kind: &str, start: &str) {
+    let api = &chat.api;
+    let event = format!("A bell tolls in the {kind}.");
+    let file = format!("{start}{HIDDEN_AND_STRAY}").replace("A bell tolls.", &event);
+    let imported = import(chat, ann, &file).await.expect(201);
+    let talk = format!("/me/{kind}s/{}", text(&imported[kind]["id"]));
+    let path = format!("{talk}/messages");
+    let lines = ann.0.get(api, &path).await.expect(200);
+    let all = lines["items"].as_array().unwrap().iter();
+    let hidden = Vec::from_iter(all.filter(|line| line["withheld"] == "hidden"));
+    assert_eq!(hidden.len(), 3, "{lines}");
+    if kind == "session" {
+        let export = ann
+            .0
+            .get(api, &format!("{talk}/export?format=sillytavern"))
+            .await;
+        assert_eq!(export.text.matches(r#""is_system":true"#).count(), 3);
+    }
+
+    let earlier = chat.prompts().len();
+    let question = json!({ "content": "Orla, what is my parrot called?" });
+    ann.ask(api, Method::POST, &path, json!({ "content": "" }))
+        .await
+        .expect(200);
+    ann.ask(api, Method::POST, &path, question.clone())
+        .await
+        .expect(200);
+    let prompts = chat.prompts()[earlier..].concat();
+    assert!(
+        !prompts.contains("Quince") && !prompts.contains(&event),
+        "{prompts}"
+    );
+    let (before, _) = prompts.split_once("Who was that?").unwrap();
+    assert!(
+        before.contains("Tony Stark — I am watching you."),
+        "{prompts}"
+    );
+
+    let narration = format!("{path}/{}", text(&hidden[1]["id"]));
+    ann.ask(api, Method::PATCH, &narration, json!({ "restore": true }))
+        .await
+        .expect(200);
+    ann.ask(api, Method::POST, &path, question)
+        .await
+        .expect(200);
+    assert!(chat.prompts().concat().contains(&event));
 }
 
 #[tokio::test]

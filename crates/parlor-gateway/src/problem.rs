@@ -258,6 +258,9 @@ impl From<TalkError> for Problem {
                 Self::forbidden("not_admin", format!("{detail}; {own}"))
             }
             TalkError::NobodyThere => Self::conflict("nobody_there", detail),
+            TalkError::MissingCharacters { names, .. } => {
+                Self::refused("missing_characters", detail).with("missing", names)
+            }
             TalkError::NoCast => refused("invalid_room", "characters"),
             TalkError::InvalidOption(invalid) => refused(invalid.code, invalid.field),
             TalkError::InvalidLine => refused("invalid_content", "content"),

@@ -14,8 +14,8 @@ const TICK: TimeDelta = TimeDelta::microseconds(1);
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ChatTranscript {
     pub title: Option<String>,
-    /// The names of its two speakers.
-    pub character: String,
+    /// The names of its characters. Only a group chat has more than one.
+    pub characters: Vec<String>,
     pub person: String,
     /// The author's note.
     pub note: String,
@@ -25,10 +25,22 @@ pub struct ChatTranscript {
     pub lines: Vec<TranscriptLine>,
 }
 
+impl ChatTranscript {
+    pub fn is_group(&self) -> bool {
+        self.characters.len() > 1
+    }
+
+    /// The name of the character with this index. It is empty if the file doesn't say.
+    pub fn character(&self, index: usize) -> &str {
+        self.characters.get(index).map_or("", String::as_str)
+    }
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TranscriptSpeaker {
     Person,
-    Character,
+    /// By index in [`ChatTranscript::characters`].
+    Character(usize),
     Narrator,
 }
 
@@ -41,6 +53,8 @@ pub struct TranscriptLine {
     pub chosen: usize,
     /// `None` if the file doesn't say.
     pub at: Option<DateTime<Utc>>,
+    /// See [`LineChanges::hidden`].
+    pub is_hidden: bool,
 }
 
 impl TranscriptLine {
@@ -56,12 +70,13 @@ impl From<SessionLine> for TranscriptLine {
             by: match line.role {
                 _ if line.changes.plot.is_narration() => TranscriptSpeaker::Narrator,
                 SpeakerRole::User => TranscriptSpeaker::Person,
-                SpeakerRole::Ai => TranscriptSpeaker::Character,
+                SpeakerRole::Ai => TranscriptSpeaker::Character(0),
             },
             text: line.text,
             at: Some(line.changes.first_said_at.unwrap_or(line.at)),
             versions: line.changes.versions,
             chosen: line.changes.chosen,
+            is_hidden: line.changes.hidden,
         }
     }
 }
@@ -87,7 +102,7 @@ pub fn session_lines(
         said_at = line.at.unwrap_or(said_at).max(said_at + TICK).min(heard_at);
         // A line counts as answered if the next one has the id of its answer.
         id = match line.by {
-            TranscriptSpeaker::Character => SessionLine::answer_id(id),
+            TranscriptSpeaker::Character(_) => SessionLine::answer_id(id),
             _ => MessageId::derive(id.0, "next"),
         };
 
@@ -116,6 +131,7 @@ pub fn session_lines(
                 versions: line.versions,
                 chosen: line.chosen,
                 first_said_at: Some(said_at),
+                hidden: line.is_hidden,
                 ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
             },
             care,

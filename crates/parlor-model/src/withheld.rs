@@ -9,6 +9,8 @@ pub enum WithheldReason {
     TakenBack,
     /// The reader has removed or corrected it in their notebook, and can restore it.
     Removed,
+    /// It was hidden in the file that it was imported from. The person who imported it can restore it.
+    Hidden,
     /// Another person has had the character forget it.
     Forgotten,
     /// The reader has loaded a save from before it was said.

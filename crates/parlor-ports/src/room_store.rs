@@ -69,7 +69,7 @@ impl RoomLineFilter {
     }
 }
 
-/// One room's part of [`RoomStore::commit_rooms`].
+/// A room and the lines to write with it.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RoomCommit {
     pub room: Room,
@@ -113,6 +113,10 @@ pub trait RoomStore: Send + Sync {
     /// deliveries stay, and webhooks are told nothing. Returns false and does nothing unless the session still has the
     /// `lines` and `changes` of `seen`.
     async fn chat_to_room(&self, room: &Room, seen: SessionState) -> PortResult<bool>;
+
+    /// Writes a new room with lines that were said earlier, in one transaction. Webhooks are told nothing. Returns false
+    /// and writes nothing if the room exists.
+    async fn import_room(&self, new: RoomCommit) -> PortResult<bool>;
 
     /// One room with all its members.
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>>;

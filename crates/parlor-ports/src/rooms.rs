@@ -14,8 +14,9 @@ use parlor_model::plot::CastCircle;
 use parlor_model::room::{
     NamedRoomLine, Room, RoomCharacter, RoomLine, SeatNumber, TalkChange, TalkSetup,
 };
+use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::withheld::WithheldReason;
-use parlor_model::{ConversationId, MessageId, Name, Slug};
+use parlor_model::{ConversationId, MessageId, Name, SessionLine, Slug};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -137,6 +138,15 @@ pub trait RoomApi: Send + Sync {
     /// Creates a room and returns it with its invitation code.
     async fn create(&self, owner: &Visitor, new: NewRoom)
     -> Result<(Arc<Room>, String), RoomError>;
+
+    /// Creates a room with lines that all its members have heard, whole or not at all. Nothing answers them, and the
+    /// room has no invitation. A speaker's index refers to [`NewRoom::characters`].
+    async fn import(
+        &self,
+        owner: &Visitor,
+        new: NewRoom,
+        lines: Vec<(TranscriptSpeaker, SessionLine)>,
+    ) -> Result<Room, RoomError>;
 
     /// What a character remembers of a person when the two are alone, from all their talks.
     async fn notebook(

@@ -27,6 +27,11 @@ pub enum TalkError {
     NobodyThere,
     #[error("give exactly one of 'characters' (with at least one), 'conversation' and 'place'")]
     NoCast,
+    #[error(
+        "this is a group chat, and the world '{world}' lacks some of its characters ({}): import their cards or make characters with these names, and then import the chat again",
+        names.join(", ")
+    )]
+    MissingCharacters { world: Slug, names: Vec<String> },
     #[error(transparent)]
     InvalidOption(#[from] InvalidTalkOption),
     #[error("'content' must not be blank or contain a NUL character")]

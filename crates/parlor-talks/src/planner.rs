@@ -12,7 +12,7 @@ use parlor_model::{
 };
 use parlor_ports::rooms::{JoinedTalk, NewRoom, RoomError};
 use parlor_ports::store::MessageCursor;
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use uuid::Uuid;
 
@@ -62,6 +62,42 @@ impl<'a> RoomPlanner<'a> {
             RoomCast::Conversation(conversation) => self.at_conversation(*conversation).await,
             RoomCast::Place(place) => self.at_place(&worlds, &place).await,
         }
+    }
+
+    /// Finds the speakers of a group chat by name in the partner's world. Among namesakes, the partner comes first, and
+    /// then the person's own character.
+    pub(crate) async fn group(
+        &self,
+        world: &World,
+        partner: &Arc<Character>,
+        names: &[String],
+    ) -> TalkResult<Vec<NamedCharacter>> {
+        // Another process may have just created them.
+        self.talks.chats()?.look_for_newcomers().await;
+        let world = self.talks.world(world.name.as_str())?;
+        rooms_of(&world)?;
+
+        let own = world.cast.iter().filter(|me| self.viewer.owns(me));
+        let mut by_name = HashMap::new();
+        for me in [partner].into_iter().chain(own).chain(world.public_cast()) {
+            by_name.entry(me.name.to_lowercase()).or_insert(me);
+        }
+
+        let mut found = Vec::new();
+        let mut missing = Vec::new();
+        for name in names {
+            match by_name.get(name.to_lowercase().as_str()) {
+                Some(me) => found.push(of_cast(me)),
+                None => missing.push(name.clone()),
+            }
+        }
+        if !missing.is_empty() {
+            return Err(TalkError::MissingCharacters {
+                world: world.name.clone(),
+                names: missing,
+            });
+        }
+        Ok(found)
     }
 
     /// Who [`parlor_model::room::Room::greeter`] will be.

@@ -1,10 +1,11 @@
-//! Exports one chat, and imports one as history.
+//! Exports one chat, and imports a chat or a group chat as history.
 
+use crate::planner::RoomPlanner;
 use crate::{ChatPartner, TalkForm, TalkRef, TalkResult, Talks};
 use chrono::{DateTime, Utc};
 use parlor_model::branch::BRANCH_BYTES_PER_LINE;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::room::{CHARACTER_SEAT, TalkChange, TalkOptions};
+use parlor_model::room::{CHARACTER_SEAT, Room, TalkChange, TalkSetup};
 use parlor_model::session::title_of;
 use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
@@ -12,6 +13,13 @@ use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, Spe
 use parlor_ports::PortError;
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::room_store::PIECE_LINES;
+use parlor_ports::rooms::NewRoom;
+
+/// What an imported file has become.
+pub enum ImportedTalk {
+    Chat(Box<Session>),
+    Room(Box<Room>),
+}
 
 impl Talks {
     /// One of this person's chats, with its greeting and without its deleted lines.
@@ -32,11 +40,12 @@ impl Talks {
             None => chat.greeting_without_world(own_name),
         };
         let mut lines = Vec::from_iter(greeting.map(|text| TranscriptLine {
-            by: TranscriptSpeaker::Character,
+            by: TranscriptSpeaker::Character(0),
             text,
             versions: Vec::new(),
             chosen: 0,
             at: Some(chat.created_at),
+            is_hidden: false,
         }));
         for after in (0..chat.lines).step_by(PIECE_LINES as usize) {
             let piece = self.store.session_lines(id, after, PIECE_LINES).await?;
@@ -46,7 +55,7 @@ impl Talks {
 
         Ok(ChatTranscript {
             title: chat.title.clone(),
-            character: talk.room.name_of(CHARACTER_SEAT).to_string(),
+            characters: vec![talk.room.name_of(CHARACTER_SEAT).to_string()],
             person: chat.person_name(own_name).unwrap_or(NAMELESS).to_owned(),
             note: chat.options.note.clone(),
             is_blank: chat.options.is_blank,
@@ -62,8 +71,8 @@ impl Talks {
         Ok(self.chats()?.count_line(owner.account).await?)
     }
 
-    /// Stores a transcript as a new chat with this partner, whole or not at all. Nothing answers its lines. If the
-    /// owner has a persona with the name of the transcript's person, the chat gets that persona.
+    /// Stores a transcript as a new chat with this partner, whole or not at all. A group chat becomes a room in the
+    /// partner's world. Nothing answers the lines.
     ///
     /// Checking the lines takes most of the time, and storing them most of the memory. `admission` is awaited between the
     /// two, and its result is kept until the chat is stored.
@@ -74,32 +83,34 @@ impl Talks {
         transcript: ChatTranscript,
         now: DateTime<Utc>,
         admission: impl Future,
-    ) -> TalkResult<Session> {
-        let personas = self.store.personas(owner.account).await?;
-        let persona = personas.iter().find(|one| one.name == transcript.person);
-        let choices = TalkChoices {
-            changeable: TalkChange {
-                title: transcript.title,
-                note: Some(transcript.note),
-                persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
-                ..TalkChange::default()
-            },
-            is_blank: transcript.is_blank,
-        };
-        let setup = choices.checked(Some(&*partner.character))?;
-        let sizes = transcript.lines.iter().map(|line| line.bytes() as u64);
-        let bytes = sizes
-            .map(|size| size + u64::from(BRANCH_BYTES_PER_LINE))
-            .sum();
-        self.chats()?.count_import(owner.account, bytes).await?;
-
-        // Checking thousands of lines for a crisis takes a while.
+    ) -> TalkResult<ImportedTalk> {
+        let setup = self.setup_of(owner, &partner, &transcript).await?;
         let id = ConversationId((self.ids)());
-        let phrases = partner.world.crisis_phrases.clone();
-        let marking = move || session_lines(transcript.lines, id, &phrases, now);
-        let lines = tokio::task::spawn_blocking(marking).await;
-        let lines = lines.map_err(|error| PortError::terminal("can't import a chat", error))?;
 
+        if transcript.is_group() {
+            let planner = RoomPlanner::new(self, owner.account);
+            let new = NewRoom {
+                world: partner.world.name.clone(),
+                setup,
+                characters: planner
+                    .group(&partner.world, &partner.character, &transcript.characters)
+                    .await?,
+                joined: None,
+            };
+            let speakers: Vec<_> = transcript.lines.iter().map(|line| line.by).collect();
+            let lines = self
+                .admit_lines(owner, &partner, transcript.lines, id, now)
+                .await?;
+
+            let _admitted = admission.await;
+            let spoken = speakers.into_iter().zip(lines).collect();
+            let room = self.rooms()?.import(owner, new, spoken).await?;
+            return Ok(ImportedTalk::Room(Box::new(room)));
+        }
+
+        let lines = self
+            .admit_lines(owner, &partner, transcript.lines, id, now)
+            .await?;
         let last = lines.last();
         let updated_at = last.map_or(now, |line| line.at);
         let session = Session {
@@ -116,21 +127,68 @@ impl Talks {
             updated_at,
             ended_at: Some(updated_at),
             branched_from: Vec::new(),
-            options: TalkOptions {
-                is_imported: true,
-                kept_greeting: KeptGreeting::default(),
-                ..setup.options
-            },
+            options: setup.options,
         };
 
         let _admitted = admission.await;
-        let is_stored = self.store.import_session(session.clone(), lines).await?;
-        Ok(is_stored.then_some(session).ok_or(ChatError::NoAccount)?)
+        if !self.store.import_session(session.clone(), lines).await? {
+            return Err(ChatError::NoAccount.into());
+        }
+        Ok(ImportedTalk::Chat(Box::new(session)))
+    }
+
+    /// If the owner has a persona with the name of the transcript's person, the talk gets that persona.
+    async fn setup_of(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        transcript: &ChatTranscript,
+    ) -> TalkResult<TalkSetup> {
+        let personas = self.store.personas(owner.account).await?;
+        let persona = personas.iter().find(|one| one.name == transcript.person);
+        let choices = TalkChoices {
+            changeable: TalkChange {
+                title: transcript.title.clone(),
+                note: Some(transcript.note.clone()),
+                persona: persona.map(|persona| PersonaChoice::As(persona.chosen())),
+                ..TalkChange::default()
+            },
+            is_blank: transcript.is_blank,
+        };
+
+        let mut setup = choices.checked(Some(&*partner.character))?;
+        setup.options.is_imported = true;
+        setup.options.kept_greeting = KeptGreeting::default();
+        Ok(setup)
+    }
+
+    /// Counts the lines against the owner's limit, and prepares them for the store. Their ids derive from `id`.
+    async fn admit_lines(
+        &self,
+        owner: &Visitor,
+        partner: &ChatPartner,
+        lines: Vec<TranscriptLine>,
+        id: ConversationId,
+        now: DateTime<Utc>,
+    ) -> TalkResult<Vec<SessionLine>> {
+        let bytes = lines
+            .iter()
+            .map(|line| line.bytes() as u64 + u64::from(BRANCH_BYTES_PER_LINE))
+            .sum();
+        self.chats()?.count_import(owner.account, bytes).await?;
+
+        // Checking thousands of lines for a crisis takes a while.
+        let phrases = partner.world.crisis_phrases.clone();
+        tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, now))
+            .await
+            .map_err(|error| PortError::terminal("can't import a chat", error).into())
     }
 }
 
-/// As in any chat, the title is the beginning of the person's first line that is not painful.
+/// As in any chat, the title is the beginning of the person's first line that is neither painful nor hidden.
 fn title_from(lines: &[SessionLine]) -> Option<String> {
-    let is_fit = |line: &&SessionLine| line.role == SpeakerRole::User && line.care.is_none();
+    let is_fit = |line: &&SessionLine| {
+        line.role == SpeakerRole::User && line.care.is_none() && !line.changes.hidden
+    };
     lines.iter().find(is_fit).map(|line| title_of(&line.text))
 }

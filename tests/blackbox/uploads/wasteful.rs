@@ -132,6 +132,7 @@ async fn cards_and_lorebooks_take_memory_in_proportion_to_their_size() {
 async fn chats_and_json_bodies_take_memory_in_proportion_to_their_size() {
     let own = format!(r#"{{"character":"Bo","lines":{}}}"#, list("{}", 2_000_000));
     let macros = json!({ "name": "🦉".repeat(100), "mes": "Hi", "swipes": vec!["{{char}}".repeat(30_000); 19] });
+    let stray = json!({ "name": "🦉".repeat(100), "mes": "a", "swipes": vec!["b"; 19], "extra": { "api": "manual" } });
     let values = |key: &str| format!(r#"{{"{key}":{}}}"#, list("[0]", 250_000)).into_bytes();
     let story = json!({ "text": "A. ".repeat(340_000) });
 
@@ -140,6 +141,7 @@ async fn chats_and_json_bodies_take_memory_in_proportion_to_their_size() {
         (CHAT, chat(r#"{"mes":"a"}"#, 20_001), 400, "20,000 messages"),
         (CHAT, own.into(), 400, "20,000 messages"),
         (CHAT, chat(&macros.to_string(), 1), 400, "macros"),
+        (CHAT, chat(&stray.to_string(), 2_000), 201, "narration"),
         ("/api/characters", values("card"), 400, "values"),
         ("/v1/chat/completions", values("messages"), 400, "values"),
         (

@@ -5,6 +5,7 @@
 
 mod own;
 mod silly_tavern;
+mod speakers;
 
 use crate::chat_marks::{is_of_parlor, is_of_silly_tavern};
 use parlor_model::card::{CardError, Members};
@@ -14,6 +15,7 @@ use parlor_model::session::VERSIONS_MAX;
 use parlor_model::talk_options::NOTE_CHARS_MAX;
 use parlor_model::text::{grouped, shorten};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker};
+use serde_json::value::RawValue;
 
 pub const FILE_BYTES_MAX: usize = 32 << 20;
 const LINES_MAX: usize = 20_000;
@@ -21,14 +23,18 @@ const LINES_MAX: usize = 20_000;
 const TEXTS_BYTES_MAX: usize = 16 << 20;
 /// The limit for one text, which is also that of a model's answer.
 const TEXT_CHARS_MAX: usize = 256 << 10;
+/// The limit for the names under which others than the person speak.
+const SPEAKERS_MAX: usize = 200;
 /// How much of a name is read.
 const NAME_CHARS_MAX: usize = 100;
-/// Messages are parsed one at a time, so their values need no common limit. The items include hidden and empty messages.
+/// Messages are parsed one at a time, so their values need no common limit. The items include notices and empty messages.
 const EXTENT: JsonExtent = JsonExtent {
     depth_max: 64,
     items_max: 3 * LINES_MAX,
     values_max: usize::MAX,
 };
+/// Chub writes each text as an object, which has the words under this key.
+const WRAPPED_TEXT: &str = "message";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TranscriptFile {
@@ -74,10 +80,8 @@ pub enum TranscriptError {
         number: usize,
         problem: &'static str,
     },
-    #[error(
-        "this is a group chat, in which {0} and {1} speak: only a chat with one character can be imported"
-    )]
-    Group(String, String),
+    #[error("the chat has more than {SPEAKERS_MAX} speakers: split it into several files")]
+    TooManySpeakers,
     #[error("the chat has no messages")]
     Empty,
     #[error(
@@ -95,8 +99,9 @@ pub struct ReadTranscript {
     pub notes: Vec<String>,
 }
 
-/// Reads a chat in either format and in any encoding.
-pub fn read_transcript(bytes: &[u8]) -> Result<ReadTranscript, TranscriptError> {
+/// Reads a chat in either format and in any encoding. `partner` is the name of the character for whom it is imported,
+/// which helps to tell the speakers apart where the file doesn't.
+pub fn read_transcript(bytes: &[u8], partner: &str) -> Result<ReadTranscript, TranscriptError> {
     let refusal = || match crate::card::read_uploaded_card(bytes) {
         Ok(_) => TranscriptError::Card,
         Err(_) => TranscriptError::Unknown,
@@ -123,7 +128,7 @@ pub fn read_transcript(bytes: &[u8]) -> Result<ReadTranscript, TranscriptError> 
     let first = objects.next().ok_or(TranscriptError::Empty)?;
 
     if is_of_silly_tavern(&first) {
-        silly_tavern::read(first, objects)
+        silly_tavern::read(first, objects, partner)
     } else if is_of_parlor(&first) && objects.next().is_none() {
         own::read(&first)
     } else if first.has("account") && first.has("sessions") {
@@ -168,6 +173,10 @@ impl ReadTranscript {
         }
         self.chat.lines = collected.lines;
 
+        self.count(
+            "Hidden messages, which you can read, but no character sees until you restore them",
+            self.chat.lines.iter().filter(|line| line.is_hidden).count(),
+        );
         self.count("Messages without text, which are left out", collected.empty);
         self.count(
             &format!("Messages that keep only {VERSIONS_MAX} of their versions"),
@@ -244,26 +253,41 @@ fn line_of(
     by: TranscriptSpeaker,
     [text, versions, chosen]: [&str; 3],
 ) -> Result<TranscriptLine, TranscriptError> {
-    let wrong = |problem| TranscriptError::Line { number, problem };
+    let problem = "has no readable text";
+    let text = message
+        .string(text)
+        .or_else(|| message.object(text)?.string(WRAPPED_TEXT))
+        .ok_or(TranscriptError::Line { number, problem })?;
     let versions = message.list(versions).unwrap_or_default();
     let line = TranscriptLine {
         by,
-        text: message.string(text).ok_or(wrong("has no readable text"))?,
-        versions: versions
-            .into_iter()
-            .map(|version| serde_json::from_str(version.get()).unwrap_or_default())
-            .collect(),
+        text,
+        versions: versions.into_iter().map(text_of_version).collect(),
         chosen: message.get(chosen).unwrap_or(usize::MAX),
         at: None,
+        is_hidden: false,
     };
 
     for text in line.versions.iter().chain([&line.text]) {
-        if text.contains('\0') {
-            return Err(wrong("contains a NUL character"));
-        }
-        if text.chars().count() > TEXT_CHARS_MAX {
-            return Err(wrong("has more than 262,144 characters"));
-        }
+        check_text(text, number)?;
     }
     Ok(line)
+}
+
+fn text_of_version(version: &RawValue) -> String {
+    match Members::of(version) {
+        Some(wrapper) => wrapper.text(WRAPPED_TEXT),
+        None => serde_json::from_str(version.get()).unwrap_or_default(),
+    }
+}
+
+fn check_text(text: &str, number: usize) -> Result<(), TranscriptError> {
+    let problem = if text.contains('\0') {
+        "contains a NUL character"
+    } else if text.chars().count() > TEXT_CHARS_MAX {
+        "has more than 262,144 characters"
+    } else {
+        return Ok(());
+    };
+    Err(TranscriptError::Line { number, problem })
 }

@@ -12,7 +12,7 @@ pub(super) fn write(chat: &ChatTranscript) -> String {
         "format": "parlor-chat",
         "version": VERSION,
         "title": chat.title,
-        "character": chat.character,
+        "character": chat.character(0),
         "person": chat.person,
         "note": chat.note,
         "blank": chat.is_blank,
@@ -30,6 +30,9 @@ fn message(line: &TranscriptLine) -> Value {
     let mut message = json!({ "role": role, "content": line.text, "timestamp": line.at });
     if line.by == TranscriptSpeaker::Narrator {
         message["narration"] = json!(true);
+    }
+    if line.is_hidden {
+        message["hidden"] = json!(true);
     }
     if !line.versions.is_empty() {
         message["versions"] = json!(line.versions);
@@ -53,7 +56,7 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         let by = match message.text("role").as_str() {
             _ if message.get("narration") == Some(true) => TranscriptSpeaker::Narrator,
             "user" => TranscriptSpeaker::Person,
-            "ai" => TranscriptSpeaker::Character,
+            "ai" => TranscriptSpeaker::Character(0),
             _ => {
                 let problem = "has a 'role' that is neither \"user\" nor \"ai\"";
                 return Err(TranscriptError::Line { number, problem });
@@ -61,13 +64,14 @@ pub(super) fn read(file: &Members) -> Result<ReadTranscript, TranscriptError> {
         };
         lines.push(TranscriptLine {
             at: message.get("timestamp"),
+            is_hidden: message.get("hidden") == Some(true),
             ..line_of(message, number, by, ["content", "versions", "chosen"])?
         })?;
     }
 
     let chat = ChatTranscript {
         title: file.string("title"),
-        character: name_in(file, "character"),
+        characters: vec![name_in(file, "character")],
         person: name_in(file, "person"),
         note: file.text("note"),
         is_blank: file.get("blank").unwrap_or_default(),

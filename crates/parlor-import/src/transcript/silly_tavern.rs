@@ -1,6 +1,10 @@
-//! SillyTavern's file of one chat: a header, then one message on each line.
+//! SillyTavern's file of one chat: a header, which older group chats lack, then one message on each line.
 
-use super::{CollectedLines, ReadTranscript, TEXT_CHARS_MAX, TranscriptError, line_of, name_in};
+use super::speakers::{Appearance, CastHints, SpeakerTally, is_narrator};
+use super::{
+    CollectedLines, ReadTranscript, TEXT_CHARS_MAX, TEXTS_BYTES_MAX, TranscriptError, check_text,
+    line_of, name_in,
+};
 use crate::chat::silly_tavern::{UNUSED, sent};
 use chrono::{DateTime, SecondsFormat, Utc};
 use parlor_model::card::{Members, with_names};
@@ -10,6 +14,10 @@ use serde_json::{Value, json};
 
 /// The `type` in the `extra` of a message that nobody has said.
 const NARRATOR: &str = "narrator";
+/// The `type` of a remark that the person has written for themselves.
+const COMMENT: &str = "comment";
+/// The name under which the program shows its help and other notices.
+const PROGRAM: &str = "SillyTavern System";
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
 
@@ -21,7 +29,7 @@ pub(super) fn write(chat: &ChatTranscript) -> String {
         .unwrap_or_default();
     let header = json!({
         "user_name": chat.person,
-        "character_name": chat.character,
+        "character_name": chat.character(0),
         "create_date": began.format("%Y-%m-%d@%Hh%Mm%Ss").to_string(),
         "chat_metadata": { "note_prompt": chat.note },
     });
@@ -33,13 +41,13 @@ pub(super) fn write(chat: &ChatTranscript) -> String {
 fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
     let (name, extra) = match line.by {
         TranscriptSpeaker::Person => (chat.person.as_str(), json!({})),
-        TranscriptSpeaker::Character => (chat.character.as_str(), json!({})),
+        TranscriptSpeaker::Character(index) => (chat.character(index), json!({})),
         TranscriptSpeaker::Narrator => ("System", json!({ "type": NARRATOR })),
     };
     let mut message = json!({
         "name": name,
         "is_user": line.by == TranscriptSpeaker::Person,
-        "is_system": false,
+        "is_system": line.is_hidden,
         "send_date": line.at.map(|at| at.to_rfc3339_opts(SecondsFormat::Millis, true)),
         "mes": line.text,
         "extra": extra,
@@ -54,86 +62,174 @@ fn message(chat: &ChatTranscript, line: &TranscriptLine) -> Value {
 pub(super) fn read(
     first: Members,
     rest: impl Iterator<Item = Members>,
+    partner: &str,
 ) -> Result<ReadTranscript, TranscriptError> {
     let (header, first) = if first.has("mes") {
         (Members::default(), Some(first))
     } else {
         (first, None)
     };
-    let messages = first.into_iter().chain(rest);
 
-    let mut lines = CollectedLines::default();
-    let mut read = ReadTranscript::default();
-    let chat = &mut read.chat;
-    chat.note = header
-        .object("chat_metadata")
-        .unwrap_or_default()
-        .text("note_prompt");
+    let mut reader = MessageReader::default();
+    for (number, message) in (1..).zip(first.into_iter().chain(rest)) {
+        reader.read(&message, number)?;
+    }
+    reader.finish(&header, partner)
+}
 
-    let mut hidden = 0;
-    let mut without_zone = 0;
-    let mut with_attachment = 0;
-    for (number, message) in (1..).zip(messages) {
-        let message = &message;
-        // SillyTavern shows these to its user, but not to the model.
-        if message.get("is_system") == Some(true) {
-            hidden += 1;
-            continue;
-        }
+#[derive(Default)]
+struct MessageReader {
+    /// Until the whole file is read, a character's index in these lines refers to `speakers`.
+    lines: CollectedLines,
+    speakers: SpeakerTally,
+    person: String,
+    notices: usize,
+    by_other_persona: usize,
+    without_zone: usize,
+    with_attachment: usize,
+}
 
-        let by = speaker_of(message);
+impl MessageReader {
+    fn read(&mut self, message: &Members, number: usize) -> Result<(), TranscriptError> {
         let name = name_in(message, "name");
-        match by {
-            TranscriptSpeaker::Person if chat.person.is_empty() => chat.person = name,
-            TranscriptSpeaker::Character if chat.character.is_empty() => chat.character = name,
-            TranscriptSpeaker::Character if !name.is_empty() && name != chat.character => {
-                return Err(TranscriptError::Group(chat.character.clone(), name));
-            }
-            _ => {}
+        let is_hidden = message.get("is_system") == Some(true);
+        if is_hidden && (name == PROGRAM || !message.has("mes")) {
+            self.notices += 1;
+            return Ok(());
         }
 
+        let extra = message.object("extra").unwrap_or_default();
         let date = message.text("send_date");
         let exact = exact_time(&date);
         let at = exact.or_else(|| Some(sent(&date)?.and_utc()));
-        without_zone += usize::from(at != exact);
-        with_attachment += usize::from(has_attachment(message));
-        let line = line_of(message, number, by, ["mes", "swipes", "swipe_id"])?;
-        lines.push(TranscriptLine { at, ..line })?;
+        self.without_zone += usize::from(at != exact);
+        self.with_attachment += usize::from(extra.names().any(|key| ATTACHED.contains(&key)));
+
+        let keys = ["mes", "swipes", "swipe_id"];
+        let mut line = line_of(message, number, TranscriptSpeaker::Narrator, keys)?;
+        line.at = at;
+        line.is_hidden = is_hidden;
+        if line.text.trim().is_empty() {
+            return self.lines.push(line);
+        }
+
+        if [NARRATOR, COMMENT].contains(&extra.text("type").as_str()) {
+            narrate(&mut line, &name, number)?;
+        } else if message.get("is_user") == Some(true) {
+            line.by = TranscriptSpeaker::Person;
+            self.note_person(name);
+        } else {
+            let appearance = Appearance {
+                avatar: avatar_of(message),
+                is_typed: extra.text("api") == "manual",
+                is_hidden,
+            };
+            line.by = TranscriptSpeaker::Character(self.speakers.count(name, appearance)?);
+        }
+        self.lines.push(line)
     }
 
-    name_speakers(chat, &header);
-    if let Some(greeting) = lines.lines.first_mut() {
-        fill_in_names(greeting, chat)?;
+    fn note_person(&mut self, name: String) {
+        self.speakers.begin_round();
+        if self.person.is_empty() {
+            self.person = name;
+        } else if !name.is_empty() && name != self.person {
+            self.by_other_persona += 1;
+        }
     }
 
-    read.count("Hidden and system messages, which are left out", hidden);
-    read.count(
-        "Messages whose time has no zone, and is taken as UTC",
-        without_zone,
-    );
-    read.count(
-        "Messages whose attached picture, file or reasoning is left out",
-        with_attachment,
-    );
-    read.with_lines(lines)
+    fn finish(
+        mut self,
+        header: &Members,
+        partner: &str,
+    ) -> Result<ReadTranscript, TranscriptError> {
+        let in_header = name_in_header(header, "character_name");
+        let cast = self.speakers.cast(CastHints {
+            has_header: !header.is_empty(),
+            in_header: &in_header,
+            partner,
+        });
+        let lines = &mut self.lines.lines;
+        let narrated = lines
+            .iter()
+            .filter(|line| line.by == TranscriptSpeaker::Narrator)
+            .count();
+        for (number, line) in (1..).zip(lines.iter_mut()) {
+            if let TranscriptSpeaker::Character(speaker) = line.by {
+                match cast.character_of[speaker] {
+                    Some(index) => line.by = TranscriptSpeaker::Character(index),
+                    None => narrate(line, self.speakers.name(speaker), number)?,
+                }
+            }
+        }
+
+        if self.person.is_empty() {
+            self.person = name_in_header(header, "user_name");
+        }
+        let chat = ChatTranscript {
+            characters: cast.characters,
+            person: self.person,
+            note: header
+                .object("chat_metadata")
+                .unwrap_or_default()
+                .text("note_prompt"),
+            ..ChatTranscript::default()
+        };
+        if let Some(greeting) = lines.first_mut() {
+            fill_in_names(greeting, &chat)?;
+        }
+        if lines.iter().map(TranscriptLine::bytes).sum::<usize>() > TEXTS_BYTES_MAX {
+            return Err(TranscriptError::TooLarge);
+        }
+
+        let mut read = ReadTranscript {
+            chat,
+            notes: cast.notes,
+        };
+        read.count(
+            "A narrator's messages and comments, which become narration",
+            narrated,
+        );
+        read.count(
+            "SillyTavern's own notices, which are left out",
+            self.notices,
+        );
+        read.count(
+            "Messages that you wrote under a further name, which is not kept",
+            self.by_other_persona,
+        );
+        read.count(
+            "Messages whose time has no zone, and is taken as UTC",
+            self.without_zone,
+        );
+        read.count(
+            "Messages whose attached picture, file or reasoning is left out",
+            self.with_attachment,
+        );
+        read.with_lines(self.lines)
+    }
 }
 
-fn has_attachment(message: &Members) -> bool {
-    let extra = message.object("extra").unwrap_or_default();
-    extra.names().any(|name| ATTACHED.contains(&name))
+fn avatar_of(message: &Members) -> Option<String> {
+    ["original_avatar", "force_avatar"]
+        .into_iter()
+        .map(|key| name_in(message, key))
+        .find(|avatar| !avatar.is_empty())
 }
 
-fn speaker_of(message: &Members) -> TranscriptSpeaker {
-    if message
-        .object("extra")
-        .is_some_and(|extra| extra.text("type") == NARRATOR)
-    {
-        TranscriptSpeaker::Narrator
-    } else if message.get("is_user") == Some(true) {
-        TranscriptSpeaker::Person
-    } else {
-        TranscriptSpeaker::Character
+/// Turns a line into narration that begins with its speaker's name, unless that is just a word for the narrator.
+fn narrate(line: &mut TranscriptLine, name: &str, number: usize) -> Result<(), TranscriptError> {
+    line.by = TranscriptSpeaker::Narrator;
+    if name.is_empty() || is_narrator(name) {
+        return Ok(());
     }
+
+    // A prompt would take a name with a colon for a forged turn, and change it into an address.
+    line.text = format!("{name} — {}", line.text);
+    if let Some(chosen) = line.versions.get_mut(line.chosen) {
+        chosen.clone_from(&line.text);
+    }
+    check_text(&line.text, number)
 }
 
 /// Reads the date forms that don't depend on the zone of the computer that wrote them.
@@ -144,16 +240,10 @@ fn exact_time(text: &str) -> Option<DateTime<Utc>> {
     zoned.or_else(|| DateTime::from_timestamp_millis(text.parse().ok()?))
 }
 
-/// Takes from the header the names that no message has.
-fn name_speakers(chat: &mut ChatTranscript, header: &Members) {
-    for (name, key) in [
-        (&mut chat.person, "user_name"),
-        (&mut chat.character, "character_name"),
-    ] {
-        if name.is_empty() && header.text(key) != UNUSED {
-            *name = name_in(header, key);
-        }
-    }
+fn name_in_header(header: &Members, key: &str) -> String {
+    Some(name_in(header, key))
+        .filter(|name| name != UNUSED)
+        .unwrap_or_default()
 }
 
 /// SillyTavern stores a greeting with its macros.
@@ -161,14 +251,18 @@ fn fill_in_names(
     greeting: &mut TranscriptLine,
     chat: &ChatTranscript,
 ) -> Result<(), TranscriptError> {
-    let character = Some(chat.character.as_str()).filter(|name| !name.is_empty());
+    let greeter = match greeting.by {
+        TranscriptSpeaker::Character(index) => chat.character(index),
+        _ => chat.character(0),
+    };
+    let character = Some(greeter).filter(|name| !name.is_empty());
     let person = if chat.person.is_empty() {
         NAMELESS
     } else {
         &chat.person
     };
 
-    let name_bytes = person.len().max(chat.character.len());
+    let name_bytes = person.len().max(greeter.len());
     for text in greeting.versions.iter_mut().chain([&mut greeting.text]) {
         if text.matches("{{").count() * name_bytes > TEXT_CHARS_MAX {
             let problem = "has macros for more than 262,144 characters";

@@ -36,6 +36,9 @@ pub struct LineChanges {
     /// How often it was restored to the prompts after it had been withheld.
     #[serde(skip_serializing_if = "super::is_zero")]
     pub restorations: u32,
+    /// True if the file that it was imported from hid it from the model. It stays withheld until it is restored.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub hidden: bool,
 }
 
 impl LineChanges {
@@ -109,6 +112,7 @@ impl LineChanges {
             && self.cut_off.is_empty()
             && self.first_said_at.is_none()
             && self.restorations == 0
+            && !self.hidden
     }
 
     /// Applies `edit` to a line's text and fallback mark, and records it. `None` if the line is deleted or has no such
@@ -137,6 +141,7 @@ impl LineChanges {
             LineEdit::Restore => {
                 *fallback = was_fallback;
                 self.restorations += 1;
+                self.hidden = false;
             }
             LineEdit::Replace(new) => {
                 text.clone_from(new);

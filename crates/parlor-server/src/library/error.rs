@@ -75,6 +75,7 @@ impl ParlorError {
             )),
             TalkError::UnknownPlace(_)
             | TalkError::NobodyThere
+            | TalkError::MissingCharacters { .. }
             | TalkError::InvalidOption(_)
             | TalkError::UnknownPersona
             | TalkError::InvalidFact

@@ -126,6 +126,23 @@ impl RoomStore for dyn Database {
         .await
     }
 
+    async fn import_room(&self, new: RoomCommit) -> PortResult<bool> {
+        let new = Arc::new(new);
+        self.transaction("import a room", move |tx| async move {
+            if !RoomRevision::new(&new.room, new.new_members(), &[])
+                .write(&tx)
+                .await
+            {
+                return Ok(false);
+            }
+            for piece in new.lines.chunks(PIECE_LINES as usize) {
+                tx.run(write_lines(new.room.id, piece).slow()).await;
+            }
+            Ok(true)
+        })
+        .await
+    }
+
     async fn room(&self, id: ConversationId) -> PortResult<Option<Room>> {
         let find = query!(ONE, id);
         self.row("read a room", find).await

@@ -245,6 +245,7 @@ macro_rules! store_conformance {
             a_webhook_has_a_delivery_for_each_line_of_its_world
             a_session_keeps_its_options_and_so_does_its_branch
             a_chat_becomes_a_room_once_with_all_its_lines
+            a_room_is_imported_once_with_all_its_lines
             a_summary_is_voided_by_what_is_taken_back_in_a_room
             a_webhook_has_deliveries_for_rooms_and_for_changes
             reservations_at_once_stay_within_a_persons_budget

@@ -7,7 +7,7 @@ use futures::future::join_all;
 use parlor_model::room::{Room, RoomLine, TalkChange, TalkOptions};
 use parlor_model::{AccountId, LineEdit, Session, SessionLine};
 use parlor_ports::memories::PersonMemory;
-use parlor_ports::room_store::RoomLineFilter;
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_ports::session_edits::{LineReplacement, SessionBranch, SessionState};
 use parlor_ports::sessions::LINES_SINCE_MAX;
 use parlor_ports::store::Store;
@@ -152,6 +152,24 @@ pub async fn a_chat_becomes_a_room_once_with_all_its_lines(store: Arc<dyn Store>
     assert_eq!(store.room_lines(all).await, Ok(lines.collect()));
     assert_eq!(store.room(room.id).await, Ok(Some(room)));
     assert!(has_summary(&store).await);
+}
+
+pub async fn a_room_is_imported_once_with_all_its_lines(store: Arc<dyn Store>) {
+    let lines = chat(&store, PIECE_LINES + 1).await.into_iter();
+    let mut new = RoomCommit {
+        room: Room {
+            id: id(2),
+            ..planned_room(&store).await
+        },
+        lines: lines.map(|line| RoomLine::of_chat(line, ann())).collect(),
+    };
+    new.lines[0].changes.hidden = true;
+    assert_eq!(store.import_room(new.clone()).await, Ok(true));
+    assert_eq!(store.import_room(new.clone()).await, Ok(false));
+
+    let all = RoomLineFilter::first(id(2), 2 * PIECE_LINES);
+    assert_eq!(store.room_lines(all).await, Ok(new.lines));
+    assert_eq!(store.room(id(2)).await, Ok(Some(new.room)));
 }
 
 /// Also by another version of a line, but not by a change to one that it doesn't cover.

@@ -17,6 +17,7 @@ mod confirm;
 mod from_chat;
 mod lines;
 mod local;
+mod new_room;
 mod progress;
 mod service;
 mod source;

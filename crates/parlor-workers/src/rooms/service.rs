@@ -1,8 +1,10 @@
 //! Handles people's requests about rooms.
 
 use super::local::LocalRoom;
+use super::new_room::{join_in, take_over};
 use super::{RoomHost, RoomService, full, impossible, rules};
 use crate::memory::{withheld_reasons, withhold};
+use crate::talk::commands::busy;
 use crate::talk::guests;
 use crate::talk::hub::{MISSED_MAX, NewListener};
 use crate::talk::prompt_view::PromptViewer;
@@ -14,19 +16,18 @@ use parlor_model::hex::hex;
 use parlor_model::past_talks::TakenBack;
 use parlor_model::plot::{CastCircle, LinePlot};
 use parlor_model::room::{
-    MemberStanding, NamedRoomLine, Privacy, Room, RoomCharacter, RoomLine, RoomMember, RoomState,
-    SeatNumber,
+    MemberStanding, NamedRoomLine, Room, RoomCharacter, RoomLine, RoomMember, SeatNumber,
 };
-use parlor_model::session::title_of;
+use parlor_model::transcript::TranscriptSpeaker;
 use parlor_model::withheld::WithheldReason;
-use parlor_model::{ConversationId, LineChanges, MessageId, Name, SpeakerRole};
+use parlor_model::{ConversationId, Name, SessionLine};
 use parlor_ports::chat::{ChatError, Visitor};
 use parlor_ports::memories::Acquaintance;
 use parlor_ports::notebook::{NotebookEntry, NotebookQuery};
-use parlor_ports::room_store::{PIECE_LINES, RoomLineFilter};
+use parlor_ports::room_store::{PIECE_LINES, RoomCommit, RoomLineFilter};
 use parlor_ports::rooms::{
-    JoinedTalk, LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand,
-    RoomError, SentRoomLine,
+    LastLine, NewRoom, ROOMS_LISTED_MAX, ROOMS_PER_PERSON_MAX, RoomApi, RoomCommand, RoomError,
+    SentRoomLine,
 };
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot};
@@ -44,48 +45,9 @@ impl RoomApi for RoomService {
         new: NewRoom,
     ) -> Result<(Arc<Room>, String), RoomError> {
         let host = &self.0;
-        let runtime = host.runtime(&new.world)?;
-        let rules = rules(&runtime)?;
-        host.may_have_another_room(owner.account).await?;
-        if owner.is_guest() {
-            guests::admit(&host.runner, owner.account, &new.world, None).await?;
-        }
-
-        let id = ConversationId((host.ids)());
-        let now = host.runner.clock().now();
-        let code = host.invitation_to(id);
-        let names = new.characters.iter().map(|(_, name)| name.as_str());
-        let names: Vec<_> = names.collect();
-        let mut options = new.setup.options;
-        let persona = options.persona.take();
-        let state = RoomState {
-            options,
-            title: new
-                .setup
-                .title
-                .unwrap_or_else(|| title_of(&names.join(", "))),
-            invitation: Some(digest(&code)),
-            ..RoomState::default()
-        };
-        let mut room = Room {
-            id,
-            world: new.world,
-            owner: owner.account,
-            revision: 1,
-            created_at: now,
-            updated_at: now,
-            state,
-            members: Vec::new(),
-        };
-
-        let mut seats = Vec::new();
-        for (character, name) in new.characters {
-            let seat = rules.seat_character(&mut room, character, &name);
-            seats.push(seat.map_err(full)?);
-        }
-        let name = persona.as_ref().map(|persona| persona.name.as_str());
-        let seat = rules.seat_person(&mut room, owner.account, name.or(owner.name.as_deref()));
-        room.choose_persona(seat.map_err(full)?, persona.map(|persona| persona.id));
+        let (mut room, seats) = host.new_room(owner, &new).await?;
+        let code = host.invitation_to(room.id);
+        room.state.invitation = Some(digest(&code));
 
         let lines = new
             .joined
@@ -93,6 +55,22 @@ impl RoomApi for RoomService {
         let members: Vec<_> = room.members.iter().collect();
         host.store().commit_room(&room, &members, &lines).await?;
         Ok((Arc::new(room), code))
+    }
+
+    async fn import(
+        &self,
+        owner: &Visitor,
+        new: NewRoom,
+        lines: Vec<(TranscriptSpeaker, SessionLine)>,
+    ) -> Result<Room, RoomError> {
+        let (mut room, seats) = self.0.new_room(owner, &new).await?;
+        let lines = take_over(&mut room, &seats, lines)?;
+        let commit = RoomCommit {
+            room: room.clone(),
+            lines,
+        };
+        let is_stored = self.0.store().import_room(commit).await?;
+        is_stored.then_some(room).ok_or_else(busy)
     }
 
     async fn notebook(
@@ -597,42 +575,6 @@ impl RoomHost {
     fn invitation_to(&self, room: ConversationId) -> String {
         format!("{}{}", room.0.simple(), (self.ids)().simple())
     }
-}
-
-/// Fills a new room from the conversation that its owner is joining. Returns the room's first lines.
-fn join_in(room: &mut Room, seats: &[SeatNumber], talk: JoinedTalk) -> Vec<RoomLine> {
-    let audience: Vec<_> = room.members.iter().map(|member| member.seat).collect();
-    for (companion, name) in talk.companions {
-        RoomRules::add_character(room, companion, &name, MemberStanding::Outside);
-    }
-    (room.state.joined_in, room.state.place, room.state.topic) = (true, talk.place, talk.topic);
-
-    let mut lines = Vec::new();
-    for (speaker, text, at) in talk.lines {
-        let Some(seat) = seats.get(speaker) else {
-            continue;
-        };
-        room.state.lines += 1;
-        room.state.spoke.insert(*seat, room.state.lines);
-        lines.push(RoomLine {
-            id: MessageId::derive(room.id.0, &room.state.lines.to_string()),
-            order: room.state.lines,
-            seat: *seat,
-            role: SpeakerRole::Ai,
-            text,
-            to: Vec::new(),
-            audience: audience.clone(),
-            whisper: false,
-            fallback: false,
-            passes_on: None,
-            drawn_from: Privacy::Open,
-            account: None,
-            at,
-            changes: LineChanges::default(),
-            care: None,
-        });
-    }
-    lines
 }
 
 /// Refuses anyone but the owner. A person without a seat does not learn that the room exists.

@@ -149,7 +149,8 @@ impl WitnessedLines {
         )?;
 
         lines.retain(|line| forgetting.withholds(line, asker, &playthrough).is_none());
-        lines.extend(last);
+        // A turn may follow a hidden line, but gets its words only in order to continue them.
+        lines.extend(last.filter(|line| !line.changes.hidden || line.id == answer));
         Ok(TalkHistory {
             lines,
             answer,

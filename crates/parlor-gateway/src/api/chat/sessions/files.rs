@@ -1,7 +1,7 @@
 //! One chat as a file: exporting and importing it.
 
 use crate::api::talk::door::{TalkDoor, TalkPath};
-use crate::api::talk::shapes::SessionShape;
+use crate::api::talk::shapes::{RoomShape, SessionShape};
 use crate::auth::Person;
 use crate::bodies::BodyLimit;
 use crate::extract::Query;
@@ -12,11 +12,13 @@ use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
+use chrono::{DateTime, Utc};
 use parlor_import::transcript::{FILE_BYTES_MAX, ReadTranscript, TranscriptFile, read_transcript};
 use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
-use parlor_model::transcript::TranscriptLine;
+use parlor_model::transcript::{ChatTranscript, TranscriptLine};
+use parlor_talks::ImportedTalk;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -65,7 +67,7 @@ pub(crate) async fn export_session(
         Some(ChatFileFormat::SillyTavern) => TranscriptFile::SillyTavern,
     };
 
-    let character = Slug::candidates(&chat.character).next();
+    let character = Slug::candidates(chat.character(0)).next();
     let character = character.as_ref().map_or("chat", Slug::as_str);
     let day = door.auth.clock.now().date_naive();
     let name = format!(
@@ -82,7 +84,7 @@ pub(crate) async fn export_session(
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ChatImportQuery {
-    /// Id or slug of the character whose chat it becomes.
+    /// Id or slug of the character whose chat it becomes. A group chat's characters are looked for in its world.
     character: String,
     /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
@@ -91,8 +93,14 @@ pub(crate) struct ChatImportQuery {
 /// A chat that was read from a file.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct ImportedSession {
-    /// The new chat.
-    session: SessionShape,
+    /// The new chat, unless the file is a group chat.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    session: Option<SessionShape>,
+    /// The new room, if the file is a group chat.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    room: Option<RoomShape>,
     /// What was left out or assumed, one sentence each.
     notes: Vec<String>,
 }
@@ -100,7 +108,7 @@ pub(crate) struct ImportedSession {
 /// Import a chat
 ///
 /// The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
-/// and the character remembers its lines. They are not answered, and no webhook gets them.
+/// and the character remembers its lines. They are not answered, and no webhook gets them. A group chat becomes a room.
 #[utoipa::path(post, path = "/me/sessions/import", tag = "chat", security(("bearer" = []), ("cookie" = [])),
     params(ChatImportQuery),
     request_body(content = Vec<u8>, content_type = "application/octet-stream",
@@ -109,8 +117,9 @@ pub(crate) struct ImportedSession {
         (status = 201, body = ImportedSession),
         (status = 400, description = "`invalid_chat`"),
         (status = 403, description = "`account_required`"),
-        (status = 404, description = "`unknown_character`, `no_talks_here`"),
-        (status = 422, description = "`invalid_title`, `invalid_note`"),
+        (status = 404, description = "`unknown_character`, `no_talks_here`, `no_rooms_here`"),
+        (status = 409, description = "`room_full`, `too_many_rooms`"),
+        (status = 422, description = "`invalid_title`, `invalid_note`, `missing_characters`"),
         (status = 429, description = "`too_fast`"),
     ))]
 pub(crate) async fn import_session(
@@ -127,32 +136,21 @@ pub(crate) async fn import_session(
         .await?;
 
     let (mut turn, bytes) = receive_upload(request, &person, CHAT_LIMIT).await?;
+    let name = partner.character.name.clone();
     let ReadTranscript { chat, mut notes } = turn
-        .parse(move || read_transcript(&bytes))
+        .parse(move || read_transcript(&bytes, &name))
         .await?
         .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
 
-    let name = &partner.character.name;
-    if !chat.character.is_empty() && !look_alike(&chat.character, name) {
-        let before = excerpt(&chat.character);
-        notes.push(format!(
-            "In the file the character is called {before}. Those lines now belong to {name}."
-        ));
-    }
     let now = door.auth.clock.now();
-    let future = chat.lines.iter().filter(|line| line.at > Some(now)).count();
-    if future > 0 {
-        notes.push(format!(
-            "Messages that are dated in the future, and get the time of the import: {future}."
-        ));
-    }
+    notes.extend(notes_on(&chat, &partner.character.name, now));
 
     let in_file = chat.person.clone();
     turn.stand_aside(chat.lines.iter().map(memory_of).sum());
     let admission = turn.clone().resume();
     let service = talks.clone();
     let importer = owner.clone();
-    let session = turn
+    let imported = turn
         .run(async move {
             service
                 .import_chat(&importer, partner, chat, now, admission)
@@ -160,7 +158,11 @@ pub(crate) async fn import_session(
         })
         .await??;
 
-    let here = session.person_name(owner.name.as_deref());
+    let own_name = owner.name.as_deref();
+    let here = match &imported {
+        ImportedTalk::Chat(session) => session.person_name(own_name),
+        ImportedTalk::Room(room) => room.person(owner.account).map(|me| me.name.as_str()),
+    };
     if !["", here.unwrap_or(NAMELESS)].contains(&in_file.as_str()) {
         let before = excerpt(&in_file);
         notes.push(format!(
@@ -168,11 +170,43 @@ pub(crate) async fn import_session(
         ));
     }
 
-    let session = SessionShape::of(session, &talks.worlds, owner.name.as_deref());
+    let worlds = &talks.worlds;
+    let (session, room) = match imported {
+        ImportedTalk::Chat(chat) => (Some(SessionShape::of(*chat, worlds, own_name)), None),
+        ImportedTalk::Room(room) => (None, Some(RoomShape::of(&room, owner.account, worlds))),
+    };
     Ok((
         StatusCode::CREATED,
-        Json(ImportedSession { session, notes }),
+        Json(ImportedSession {
+            session,
+            room,
+            notes,
+        }),
     ))
+}
+
+/// Says who gets the characters' lines, unless that is obvious, and how many times are changed.
+fn notes_on(chat: &ChatTranscript, partner: &str, now: DateTime<Utc>) -> Vec<String> {
+    let mut notes = Vec::new();
+    if chat.is_group() {
+        let names = chat.characters.join(", ");
+        notes.push(format!(
+            "This is a group chat, so it has become a room with these characters: {names}."
+        ));
+    } else if !chat.character(0).is_empty() && !look_alike(chat.character(0), partner) {
+        let before = excerpt(chat.character(0));
+        notes.push(format!(
+            "In the file the character is called {before}. Those lines now belong to {partner}."
+        ));
+    }
+
+    let future = chat.lines.iter().filter(|line| line.at > Some(now)).count();
+    if future > 0 {
+        notes.push(format!(
+            "Messages that are dated in the future, and get the time of the import: {future}."
+        ));
+    }
+    notes
 }
 
 /// The memory that a line takes, in bytes.
