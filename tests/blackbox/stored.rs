@@ -17,6 +17,7 @@
 //! From format 15 on tilda has a save with a given fact and a story's date, and has played on after it.
 //! From format 16 on ulla has a persona with a picture, as which she sits in a room and in a chat that she imported.
 //! From format 17 on vera has a chat with a summary, dates and an earlier persona, and has restored one of two answers.
+//! From format 18 on wanda has an imported chat with a hidden line, and a greeting that shows the time in her zone.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -81,6 +82,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 17 {
         veras_story_is_there(&api, dir).await;
+    }
+    if number_of(format) >= 18 {
+        wandas_hidden_line_and_zone_are_kept(&api).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -261,6 +265,21 @@ async fn tildas_save_loads(api: &Api) {
     ] {
         assert_eq!(all.contains(words), is_there, "{words}: {all}");
     }
+}
+
+async fn wandas_hidden_line_and_zone_are_kept(api: &Api) {
+    let wanda = signed_in(api, "wanda").await;
+    let chats = wanda.get(api, "/me/sessions").await.expect(200);
+
+    let greeting = text(&chats["items"][0]["greeting"]);
+    let (local, in_tokyo) = greeting.split_once(" = ").unwrap();
+    assert_eq!(local, in_tokyo);
+
+    let imported = format!("/me/sessions/{}/messages", text(&chats["items"][1]["id"]));
+    assert_eq!(
+        wanda.get(api, &imported).await.expect(200)["items"][0]["withheld"],
+        "hidden"
+    );
 }
 
 async fn nils_is_known(api: &Api) {
