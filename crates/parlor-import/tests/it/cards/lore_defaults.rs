@@ -129,3 +129,10 @@ fn triggers_limit_an_entry_to_some_kinds_of_answer() {
     }));
     assert_eq!(lore_for(&prompt).len(), 1);
 }
+
+#[test]
+fn a_lorebook_that_is_added_twice_gives_each_entry_once() {
+    let card = with_entry("bell", &json!({}));
+    let twice = card.with_lorebook(&card.lorebook().unwrap()).unwrap();
+    assert_eq!(found(&twice, &["bell"]), ["A"]);
+}

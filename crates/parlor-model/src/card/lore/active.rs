@@ -5,6 +5,7 @@ use super::search::{Activation, LoreSearch};
 use super::{Book, LoreBudget, TokenRequest, share, tokens};
 use crate::card::MacroValues;
 use std::cmp::Ordering;
+use std::collections::HashSet;
 
 /// How many of the latest lines are searched by default: a line and the answer before it.
 const SCAN_DEPTH: u32 = 2;
@@ -65,6 +66,17 @@ pub fn active<'b>(
     tokens_max: usize,
 ) -> Vec<ActiveEntry<'b>> {
     let mut found = LoreSearch::run(book, talk);
+    // People often add a lorebook that the card already contains.
+    let mut seen = HashSet::new();
+    found.retain(|&Activation { entry, .. }| {
+        seen.insert((
+            &entry.content,
+            &entry.keys,
+            entry.place,
+            entry.order.to_bits(),
+        ))
+    });
+
     let has_priorities = found.iter().any(|one| one.entry.priority.is_some());
     found.sort_by(|a, b| {
         by_worth(a, b, has_priorities).then_with(|| by_position(a.entry, b.entry, book))

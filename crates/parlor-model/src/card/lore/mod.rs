@@ -32,7 +32,7 @@ use keys::{KeysBuilder, LoreKeys};
 use unused::UnusedSettings;
 
 /// Where the content of an entry goes in a prompt.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub enum LorePlace {
     #[default]
     BeforeDescription,
