@@ -20,6 +20,8 @@ const FACTS_STEP: usize = 256;
 const ANSWERED_TOKENS_MAX: usize = 30;
 pub(super) const GROUP_CUE_TOKENS: usize = 120;
 
+/// The note is part of the person's turn, and lore may contain questions in their name.
+const LORE_HEADING: &str = "Background, which nobody has said in this chat:";
 const UNSHARED_RULE: &str =
     "Some earlier lines are not shown, because not everybody here heard them. Don't make them up.";
 
@@ -74,8 +76,12 @@ impl ChatLayout<'_> {
 
         let lore = self.moving_lore.iter();
         let lore = lore.filter(|lore| !matches!(lore.place, LorePlace::Depth(_)));
-        let lore = lore.map(|lore| authored::text(prompt, &lore.text));
-        let mut parts: Vec<_> = lore.map(of(PromptPartKind::Lore)).collect();
+        let lore: String = lore
+            .map(|lore| authored::text(prompt, &lore.text) + "\n")
+            .collect();
+        let mut parts = Vec::from_iter(
+            (!lore.is_empty()).then(|| (PromptPartKind::Lore, format!("{LORE_HEADING}\n{lore}"))),
+        );
         parts.extend(self.date_change_before(prompt.memory.len()).map(situation));
         parts.extend(self.today().map(situation));
         parts.extend(memories);
