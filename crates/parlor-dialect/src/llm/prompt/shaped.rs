@@ -195,6 +195,18 @@ fn tag_after(text: &str, at: usize) -> &str {
     &rest[..rest.floor_char_boundary(TAG_BYTES_MAX)]
 }
 
+/// True if the `<` at this offset begins a comment or a simple tag that means nothing to a prompt or a template.
+pub(super) fn is_harmless_tag(text: &str, at: usize) -> bool {
+    let tag = tag_after(text, at);
+    let is_simple = tag
+        .trim_start_matches('/')
+        .split_once(['>', ' '])
+        .is_some_and(|(name, _)| {
+            !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
+        });
+    tag.starts_with("!--") || is_simple && !is_template_marker(tag) && !is_section(tag, &SECTIONS)
+}
+
 /// Like [`is_template_marker`], but false for a tag that merely shares a word with one.
 fn is_certain_marker(tag: &str) -> bool {
     let name = tag
