@@ -69,6 +69,7 @@ pub(super) async fn answer<F: AnswerFormat>(
     });
 
     let question = PendingQuestion {
+        character: character.address().to_string(),
         completion: options.completion.clone(),
         request: CompletionRequest {
             id: header.id,
@@ -115,6 +116,8 @@ async fn count_help(state: &OpenAiState, world: &World, help: &Help) {
 
 /// A request, and what is needed to tell the caller why it failed.
 struct PendingQuestion {
+    /// The slug by which the caller knows the character.
+    character: String,
     completion: Arc<dyn CharacterCompletion>,
     request: CompletionRequest,
     client: Arc<ClientParts>,
@@ -132,8 +135,12 @@ impl PendingQuestion {
         };
         let gentle = self.help.answer_for(&error, id);
         gentle.ok_or_else(|| {
-            self.help
-                .added_to(failed(error, &self.client.form, self.fields))
+            self.help.added_to(failed(
+                error,
+                &self.character,
+                &self.client.form,
+                self.fields,
+            ))
         })
     }
 }

@@ -12,7 +12,12 @@ use parlor_ports::error::ModelObjection;
 const SHOULD_RETRY: HeaderName = HeaderName::from_static("x-should-retry");
 
 /// Converts a completion error to a problem. The provider's message is logged, not shown to the caller.
-pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormFields) -> Problem {
+pub(super) fn failed(
+    error: CompletionError,
+    character: &str,
+    form: &ReplyForm,
+    fields: FormFields,
+) -> Problem {
     let detail = error.to_string();
     match error {
         CompletionError::UnknownCharacter(..) => {
@@ -34,8 +39,7 @@ pub(super) fn failed(error: CompletionError, form: &ReplyForm, fields: FormField
             );
             Problem::malformed("unsupported_parameter", detail).with("param", param)
         }
-        CompletionError::NoWords { character, cause } => {
-            let character = character.as_str();
+        CompletionError::NoWords { cause, .. } => {
             tracing::warn!(character, error = %cause, "no words found for a request");
             match cause.objection() {
                 Some(ModelObjection::TooLong) => too_long(character, fields),
@@ -94,7 +98,10 @@ fn no_words(character: &str, cause: &PortError) -> Problem {
         AnswerState::NoCredit => {
             "the account at its model's provider has no credit or quota left; add some"
         }
-        _ => "try again in a moment",
+        AnswerState::RateLimited => {
+            "its model's provider limits the rate of requests; try again in a moment"
+        }
+        _ => "its model has failed, and the server's log says why; try again in a moment",
     };
     let detail = format!("'{character}' finds no words just now: {remedy}");
     Problem::new(StatusCode::SERVICE_UNAVAILABLE, "no_words_yet", detail)
