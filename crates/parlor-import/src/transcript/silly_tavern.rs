@@ -18,6 +18,15 @@ const NARRATOR: &str = "narrator";
 const COMMENT: &str = "comment";
 /// The name under which the program shows its help and other notices.
 const PROGRAM: &str = "SillyTavern System";
+/// The settings of a chat that shape its prompts there, and that a talk doesn't have.
+const CHAT_SETTINGS: [(&str, &str); 6] = [
+    ("scenario", "scenario"),
+    ("system_prompt", "system prompt"),
+    ("mes_example", "examples"),
+    ("world_info", "lorebook"),
+    ("variables", "variables"),
+    ("script_injects", "injected prompts"),
+];
 /// The keys in `extra` that hold an attachment, or a model's reasoning.
 const ATTACHED: [&str; 6] = ["image", "video", "media", "file", "files", "reasoning"];
 
@@ -206,8 +215,19 @@ impl MessageReader {
             "Messages whose attached picture, file or reasoning is left out",
             self.with_attachment,
         );
+        read.notes.extend(settings_left_out(header));
         read.with_lines(self.lines)
     }
+}
+
+fn settings_left_out(header: &Members) -> Option<String> {
+    let metadata = header.object("chat_metadata")?;
+    let names: Vec<_> = CHAT_SETTINGS
+        .into_iter()
+        .filter(|(key, _)| metadata.names().any(|name| name == *key))
+        .map(|(_, name)| name)
+        .collect();
+    (!names.is_empty()).then(|| format!("The chat's own settings are left out: {}. Put what you need into the author's note or the card.", names.join(", ")))
 }
 
 fn avatar_of(message: &Members) -> Option<String> {

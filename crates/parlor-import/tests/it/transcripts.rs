@@ -218,3 +218,13 @@ fn texts_that_chub_has_wrapped_in_objects_are_read() {
     let wrapped = json!({ "name": "Orla", "mes": { "message": "Two." }, "swipes": [{ "message": "One." }, "Two."] });
     assert_eq!(read(&tavern(&[wrapped])), read(&tavern(&[plain])));
 }
+
+#[test]
+fn the_settings_of_a_chat_that_are_left_out_are_named() {
+    let metadata = r#"{"scenario":"In jail.","world_info":"","variables":{"hp":3}}"#;
+    let notes = read(&tavern(&[by("Ann", "Hello.")]).replace("{}", metadata)).notes;
+    assert!(
+        notes[0].contains("left out: scenario, variables."),
+        "{notes:?}"
+    );
+}
