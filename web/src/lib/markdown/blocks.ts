@@ -53,6 +53,8 @@ class WithoutHtml extends Tokenizer {
   override html = () => undefined;
   override tag = () => undefined;
   override def = () => undefined;
+  // Models write `---` directly below prose as a divider, not to make a heading of it.
+  override lheading = () => undefined;
 }
 
 class WithoutIndentedCode extends WithoutHtml {

@@ -66,6 +66,8 @@ describe('HTML in an answer', () => {
     ['A\n\n    <div>\n        b\n    </div>', 'A ¶ b'],
     ['*a <b>b</b>* <u>*"c"*</u> <s>d</s><small>e</small><sub>f</sub><sup>g</sup>', 'em(a strong(b)) u(em("c")) del(d)small(e)sub(f)sup(g)'],
     ['<center><font color=red>A</font> <span style="x" onclick="a>b">b</span></center><hr/>c<BR>d', 'centred(A b) ¶ rule ¶ c\nd'],
+    ['<div style="display:flex"><span>HP 9</span><span>MP <progress value="3" max="5"></progress></span></div>', 'HP 9 MP 3/5'],
+    ['She leaves.\n---\nHP 9', 'She leaves. ¶ rule ¶ HP 9'],
     ['<i>a\n\nb</i>', 'em(a) ¶ em(b)'],
     ['<b><i>a</b></i> b</div>', 'strong(em(a)) b'],
     ['<table><caption>A</caption>\n<tr><th>b<th>c<tr><td colspan=2> *d* </table>', 'A ¶ row(b;c)row(em(d);)'],

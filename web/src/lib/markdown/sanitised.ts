@@ -20,6 +20,9 @@ const CONFIG: Config = {
 
 /** Tags that are nested more deeply are ignored, and their text is kept. */
 const DEPTH_MAX = 24;
+const SPACED_LAYOUT = /display\s*:[^;]*(?:flex|grid)/i;
+/** Bars, whose value is shown as a number. */
+const GAUGES = ['progress', 'meter'];
 const CELLS = ['td', 'th'];
 /** The open elements that a start tag ends. */
 const IMPLIED_ENDS = new Map([
@@ -36,7 +39,7 @@ const isMadeUp = ({ name }: Tag): boolean => ![BLOCK_TAGS, INLINE_TAGS, VOID_TAG
 class TreeBuilder {
   readonly #document = document.implementation.createHTMLDocument();
   readonly root = this.#document.createElement('div');
-  readonly #open: { name: string; element: Element }[] = [];
+  readonly #open: { name: string; element: Element; spacesChildren: boolean }[] = [];
 
   add(piece: Piece, next: Piece | undefined): void {
     if (!isTag(piece)) this.#addText(piece);
@@ -62,15 +65,16 @@ class TreeBuilder {
     // Merely setting a style or an event handler would violate the policy.
     for (const [name, value] of tag.attributes) if (ATTRIBUTES.includes(name)) element.setAttribute(name, decodeEntities(value));
 
+    if (GAUGES.includes(tag.name) && next?.kind === 'end') element.append(['value', 'max'].flatMap((name) => tag.attributes.get(name) ?? []).join('/'));
     this.#parent.append(element);
-    if (!VOID_TAGS.has(tag.name)) this.#open.push({ name: tag.name, element });
+    if (!VOID_TAGS.has(tag.name)) this.#open.push({ name: tag.name, element, spacesChildren: SPACED_LAYOUT.test(tag.attributes.get('style') ?? '') });
   }
 
   #end(tag: Tag, next: Piece | undefined): void {
     const at = this.#open.findLastIndex(({ name }) => name === tag.name);
     if (at >= 0) this.#open.length = at;
-    // The values in `<hp>3</hp><coins>5</coins>` must not run together.
-    if (isMadeUp(tag) && next?.kind === 'start') this.#parent.append(' ');
+    // The values in `<hp>3</hp><coins>5</coins>`, and the items of a flexible box, must not run together.
+    if ((isMadeUp(tag) || this.#open.at(-1)?.spacesChildren) && next?.kind === 'start') this.#parent.append(' ');
   }
 }
 
