@@ -222,3 +222,12 @@ fn an_authors_text_has_no_markers_of_templates_or_of_the_prompt() {
         assert!(!shown.contains(marker), "{marker}: {shown}");
     }
 }
+
+#[test]
+fn an_authors_note_cannot_quote_the_card() {
+    let shown = chat_with_text_everywhere("<{{description}}>");
+    assert!(
+        shown.contains("<<>>") && shown.contains("Author's note: <>"),
+        "{shown}"
+    );
+}

@@ -162,7 +162,7 @@ impl ChatLayout<'_> {
     /// The note that the owner of the conversation wants kept in mind.
     pub(super) fn authors_note(&self) -> Option<String> {
         let note = Some(self.chat.authors_note.trim()).filter(|note| !note.is_empty())?;
-        let note = MacroValues::of(self.prompt).fill("authors_note", note);
+        let note = self.macros_for_people().fill("authors_note", note);
         Some(format!(
             "On style, length and date, the author's note overrides all of the above.\nAuthor's note: {}",
             authored::text(self.prompt, &note)
@@ -171,12 +171,21 @@ impl ChatLayout<'_> {
 
     /// The instruction for this one version of an answer. Only a rule about real danger comes after it.
     pub(super) fn wish(&self) -> Option<String> {
-        let wish =
-            MacroValues::of(self.prompt).fill("instruction", self.chat.instruction.as_ref()?);
+        let wish = self
+            .macros_for_people()
+            .fill("instruction", self.chat.instruction.as_ref()?);
         Some(format!(
             "For this reply, follow this direction before any other on style or length, and don't mention it: {}",
             authored::text(self.prompt, &wish)
         ))
+    }
+
+    /// People can see their own texts in a prompt even if they may not read the card, so their macros can't quote it.
+    fn macros_for_people(&self) -> MacroValues {
+        MacroValues {
+            shared: None,
+            ..MacroValues::of(self.prompt)
+        }
     }
 
     /// Says which line to answer, when others have been said since.
