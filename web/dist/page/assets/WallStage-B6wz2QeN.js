@@ -1,1 +1,0 @@
-import{Gn as e,Rn as t,Wn as n,vn as r}from"./index-BVtZWbAG.js";import{t as i}from"./Wall-YpaQXMN1.js";function a(a,o){e(o,!0);{let e=t(()=>o.live.reader.current?.from??null);i(a,{get world(){return o.world.name},get cast(){return o.cast},get speaker(){return r(e)}})}n()}export{a as default};

@@ -1,1 +1,0 @@
-var e=String.raw`\p{sc=Latin}\p{sc=Greek}\p{N}`,t=new RegExp(String.raw`(?<=[${e})\]])\*{1,2}(?=[${e}])|(?<=[\p{N})])\*{1,2}(?=\()`,`gu`),n=/^[\p{Ps}\p{Pi}"']?(\*{1,2})[^*]+\1[^*]*$/u,r=e=>e.replace(/\S+/g,e=>!e.includes(`*`)||n.test(e)?e:e.replace(t,e=>`﷐`.repeat(e.length))),i=e=>e.replaceAll(`﷐`,`*`);export{i as n,r as t};

@@ -1,1 +1,0 @@
-function e(e){let t=[...new Set(e.match(/[\p{L}\p{M}\p{N}](?:\S*[\p{L}\p{M}\p{N}])?/gu)??[])],n=new Set(t.toSorted((e,t)=>t.length-e.length).slice(0,8));return[...t.filter(e=>n.has(e)).join(` `)].slice(0,200).join(``)}export{e as t};
