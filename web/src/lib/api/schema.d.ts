@@ -3117,7 +3117,7 @@ export interface paths {
         /**
          * Import a chat
          * @description The body is a chat's file from Parlor or SillyTavern, of 32 MiB at most. It becomes a new chat, whole or not at all,
-         *     and the character remembers its lines. They are not answered, and no webhook gets them.
+         *     and the character remembers its lines. They are not answered, and no webhook gets them. A group chat becomes a room.
          */
         post: operations["import_session"];
         delete?: never;
@@ -3782,12 +3782,14 @@ export interface components {
             tokensOut: number;
         };
         /**
-         * @description How to deliver the answer.
+         * @description How to write and deliver the answer.
          * @example {
          *       "stream": false
          *     }
          */
         AnswerWish: {
+            /** @description Only when regenerating: what the model should do in this one version, such as "shorter". */
+            instruction?: string | null;
             /** @description True: server-sent events, as with `Accept: text/event-stream`. */
             stream?: boolean | null;
         };
@@ -5698,8 +5700,10 @@ export interface components {
         ImportedSession: {
             /** @description What was left out or assumed, one sentence each. */
             notes: string[];
-            /** @description The new chat. */
-            session: components["schemas"]["SessionShape"];
+            /** @description The new room, if the file is a group chat. */
+            room?: components["schemas"]["RoomShape"];
+            /** @description The new chat, unless the file is a group chat. */
+            session?: components["schemas"]["SessionShape"];
         };
         /**
          * @description An inbox of the bus.
@@ -6008,8 +6012,8 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten`, `rewound` or
-             *     `private`. With the first two it can be restored, and with the last shared.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
+             *     `rewound` or `private`. With the first three it can be restored, and with the last shared.
              *     Frames and exports don't have this field.
              */
             withheld?: string | null;
@@ -7946,8 +7950,8 @@ export interface components {
             /** @description Ids of the actions that were withdrawn when it was regenerated. */
             withdrawn?: string[];
             /**
-             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `forgotten`, `rewound` or
-             *     `private`. With the first two it can be restored, and with the last shared.
+             * @description Why the characters' prompts leave it out, if they do: `taken_back`, `removed`, `hidden`, `forgotten`,
+             *     `rewound` or `private`. With the first three it can be restored, and with the last shared.
              *     Frames and exports don't have this field.
              */
             withheld?: string | null;
@@ -26684,7 +26688,17 @@ export interface operations {
             };
             cookie?: never;
         };
-        requestBody?: never;
+        /** @description May be empty. `stream` has no effect. */
+        requestBody?: {
+            content: {
+                /**
+                 * @example {
+                 *       "instruction": "Shorter."
+                 *     }
+                 */
+                "application/json": components["schemas"]["AnswerWish"] | null;
+            };
+        };
         responses: {
             /** @description The character is asked. */
             202: {
@@ -26693,7 +26707,7 @@ export interface operations {
                 };
                 content?: never;
             };
-            /** @description `invalid_id` */
+            /** @description `broken_body`, `invalid_id`, `invalid_json`, `unknown_field`, `wrong_type` */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -26729,6 +26743,24 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_json` */
+            415: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
                 headers: {
@@ -26738,7 +26770,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `impossible` */
+            /** @description `impossible`, `invalid_instruction` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -27149,7 +27181,7 @@ export interface operations {
     import_session: {
         parameters: {
             query: {
-                /** @description Id or slug of the character whose chat it becomes. */
+                /** @description Id or slug of the character whose chat it becomes. A group chat's characters are looked for in its world. */
                 character: string;
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
@@ -27201,8 +27233,17 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `unknown_character`, `no_talks_here` */
+            /** @description `unknown_character`, `no_talks_here`, `no_rooms_here` */
             404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `room_full`, `too_many_rooms` */
+            409: {
                 headers: {
                     [name: string]: unknown;
                 };
@@ -27228,7 +27269,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description `invalid_title`, `invalid_note` */
+            /** @description `invalid_title`, `invalid_note`, `missing_characters` */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -28935,6 +28976,15 @@ export interface operations {
             };
             /** @description `unknown_host`: the server is not known under the name in the `Host` header */
             421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `impossible`, `invalid_instruction` */
+            422: {
                 headers: {
                     [name: string]: unknown;
                 };
