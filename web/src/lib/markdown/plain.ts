@@ -51,9 +51,14 @@ function withoutTags(line: string, opensFolds: boolean): string {
 
 /** Returns the text on a single line, without markup. A closed fold gives only its summary, unless `opensFolds`. */
 export function plainOf(line: string, { opensFolds = false } = {}): string {
+  return withoutMarkdown(withoutTags(line, opensFolds));
+}
+
+/** Like `plainOf`, but tags stay. It is for titles, which a person has typed. */
+export function withoutMarkdown(line: string): string {
   // Code must keep every character, so set it aside while the markup is stripped.
   const code: string[] = [];
-  const prose = withoutTags(line, opensFolds).replace(CODE, (_, block?: string, span?: string) => {
+  const prose = line.replace(CODE, (_, block?: string, span?: string) => {
     code.push(block ?? span ?? '');
     return CODE_PLACE;
   });

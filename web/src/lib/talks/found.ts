@@ -7,7 +7,7 @@ import { mayEnter } from '../front';
 import { me } from '../me.svelte';
 import { to } from '../route';
 import { anchorOf } from './lines';
-import { plainOf } from '../markdown/plain';
+import { withoutMarkdown } from '../markdown/plain';
 
 export interface FoundLine {
   id: string;
@@ -39,7 +39,7 @@ async function fetchOwn(q: string): Promise<{ own: FoundLine[]; isComplete: bool
     id: lineId,
     path: `${kind === 'chat' ? to.chatWith(characterId ?? '', talkId) : to.room(talkId)}#${anchorOf(lineId)}`,
     speaker: kind === 'chat' && role === 'user' ? 'You' : speaker,
-    place: plainOf(title ?? ''),
+    place: withoutMarkdown(title ?? ''),
     text: content,
     at,
   }));

@@ -2,7 +2,7 @@
   import { clock } from '../../lib/clock.svelte';
   import { ago, fullTime, moment } from '../../lib/format';
   import type { ListedTalk } from '../../lib/talks/list.svelte';
-  import { plainOf } from '../../lib/markdown/plain';
+  import { plainOf, withoutMarkdown } from '../../lib/markdown/plain';
   import { worlds } from '../../lib/worlds.svelte';
   import TalkFace from './TalkFace.svelte';
 
@@ -15,7 +15,7 @@
   function subjectOf(talk: ListedTalk): string {
     const { title, last } = talk;
     const isNames = talk.kind === 'room' && talk.others.some(({ name }) => title.split(', ').includes(name));
-    if (title !== '' && !isNames) return plainOf(title);
+    if (title !== '' && !isNames) return withoutMarkdown(title);
     return last ? plainOf(last.content) : 'Nothing was said yet';
   }
 
