@@ -7,23 +7,11 @@
 pub(super) use super::forgery::SpeakerNames;
 
 use super::forgery::without_whispers;
-use super::shaped::is_harmless_tag;
+use super::tags::{is_harmless_tag, without_bracket_markers};
 use parlor_model::likeness::label;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::text::is_invisible;
 use parlor_model::{Name, Prompt};
-
-/// Chat template markers that start with a square bracket.
-const BRACKET_MARKERS: [&str; 8] = [
-    "[INST]",
-    "[/INST]",
-    "[SYS]",
-    "[/SYS]",
-    "[SYSTEM_PROMPT]",
-    "[/SYSTEM_PROMPT]",
-    "[BOS]",
-    "[EOS]",
-];
 
 /// Folds `text` into one line. Whitespace, control and invisible characters become single spaces, and anything that
 /// could open or close one of the prompt's tags is neutralized.
@@ -115,18 +103,6 @@ fn disarm(text: &str) -> String {
         }
     }
     without_bracket_markers(safe)
-}
-
-pub(super) fn without_bracket_markers(mut text: String) -> String {
-    if !text.contains('[') {
-        return text;
-    }
-    for sign in BRACKET_MARKERS {
-        if text.contains(sign) {
-            text = text.replace(sign, &format!("({})", sign.trim_matches(['[', ']'])));
-        }
-    }
-    text
 }
 
 #[cfg(test)]

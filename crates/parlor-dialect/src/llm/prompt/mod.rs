@@ -24,6 +24,7 @@ mod shaped;
 pub(super) mod story;
 mod summary;
 mod system;
+mod tags;
 mod words;
 
 pub(super) use summary::{SUMMARY_TOKENS_MAX, summary_request, summary_rows};

@@ -1,40 +1,14 @@
 //! Sanitizes the lines of a conversation with people. They keep their line breaks, indentation and code, but nothing in
 //! them can pass for a turn, a whisper, Parlor's note or a chat template's marker.
 
-use super::data::{is_printable_ascii, without_bracket_markers};
-use super::forgery::{RowKind, SpeakerNames, TURNS, without_notes, without_whispers};
+use super::data::is_printable_ascii;
+use super::forgery::{RowKind, SpeakerNames, without_notes, without_whispers};
 use super::labelled;
+use super::tags::{REASONING, SECTIONS, without_certain_markers, without_markers};
 use crate::llm::clean::{INDENT_MIN, is_colon, is_hidden, is_shaped, sounds_spoken};
 use parlor_model::PromptLine;
 use parlor_model::likeness::{COLONS, LABEL_CHARS_MAX};
 use parlor_model::markdown::{CodeTracker, is_block_row};
-
-/// No template's marker is longer, in bytes.
-const TAG_BYTES_MAX: usize = 48;
-/// Words in the markers that have no bars: `</s>`, `<start_of_turn>`, `<seed:bos>`, `<<SYS>>`, `<SPECIAL_10>`.
-const TEMPLATE_WORDS: [&str; 10] = [
-    "s", "bos", "eos", "turn", "im", "tool", "sentence", "extra", "SYS", "SPECIAL",
-];
-/// The words that accompany those in a marker. A tag with any other word, such as `<turn_order>`, is an author's own.
-const TEMPLATE_COMPANIONS: [&str; 14] = [
-    "start", "begin", "end", "of", "id", "sep", "call", "calls", "response", "result", "results",
-    "output", "outputs", "use",
-];
-/// Tags that a model could take for a part of its prompt, like those named after [`TURNS`].
-const SECTIONS: [&str; 10] = [
-    "persona",
-    "scene",
-    "memories",
-    "examples",
-    "author",
-    "rules",
-    "instruction",
-    "instructions",
-    "think",
-    "thinking",
-];
-/// Chat templates cut these out of a model's earlier turns.
-const REASONING: [&str; 2] = ["think", "thinking"];
 
 /// Sanitizes what somebody else said.
 pub(super) fn heard(text: &str, names: &SpeakerNames) -> String {
@@ -67,17 +41,7 @@ pub(super) fn own(text: &str, names: &SpeakerNames) -> String {
 
 /// Sanitizes an author's or a client's own text. Labels and tags are kept, and only chat template markers are changed.
 pub(super) fn as_written(text: &str) -> String {
-    let text = visible(text);
-    let text = trimmed(&text);
-    if !text.contains('<') {
-        return without_bracket_markers(text.to_owned());
-    }
-
-    let chars = text.char_indices().map(|(at, c)| match c {
-        '<' if is_certain_marker(tag_after(text, at)) => '‹',
-        c => c,
-    });
-    without_bracket_markers(chars.collect())
+    without_certain_markers(trimmed(&visible(text)))
 }
 
 /// Puts the speaker's name before `words`, and before each further row that could pass for the turn of somebody whose
@@ -161,88 +125,6 @@ fn visible(text: &str) -> String {
             _ => c,
         });
     chars.collect()
-}
-
-/// Replaces the `<` of what a chat template or a model could take for a marker. `<div>` and `Vec<String>` stay.
-fn without_markers(row: &str, kind: RowKind, sections: &[&str]) -> String {
-    if !row.contains('<') {
-        return without_bracket_markers(row.to_owned());
-    }
-
-    let mut inline = CodeTracker::default();
-    let chars = row.char_indices().map(|(at, c)| {
-        inline.push(c);
-        if c != '<' {
-            return c;
-        }
-        let tag = tag_after(row, at);
-        let is_code = kind == RowKind::Code || inline.is_in_code();
-        // `List<User>`
-        let is_type =
-            row[..at].ends_with(char::is_alphanumeric) && tag.starts_with(char::is_uppercase);
-        if is_template_marker(tag) || !is_code && !is_type && is_section(tag, sections) {
-            '‹'
-        } else {
-            c
-        }
-    });
-    without_bracket_markers(chars.collect())
-}
-
-/// As much of the text after the `<` at this offset as a marker can take.
-fn tag_after(text: &str, at: usize) -> &str {
-    let rest = &text[at + 1..];
-    &rest[..rest.floor_char_boundary(TAG_BYTES_MAX)]
-}
-
-/// True if the `<` at this offset begins a comment or a simple tag that means nothing to a prompt or a template.
-pub(super) fn is_harmless_tag(text: &str, at: usize) -> bool {
-    let tag = tag_after(text, at);
-    let is_simple = tag
-        .trim_start_matches('/')
-        .split_once(['>', ' '])
-        .is_some_and(|(name, _)| {
-            !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
-        });
-    tag.starts_with("!--") || is_simple && !is_template_marker(tag) && !is_section(tag, &SECTIONS)
-}
-
-/// Like [`is_template_marker`], but false for a tag that merely shares a word with one.
-fn is_certain_marker(tag: &str) -> bool {
-    let name = tag
-        .split('>')
-        .next()
-        .unwrap_or_default()
-        .trim_start_matches('/');
-    let has_only_marker_words = name.split(['_', '▁']).all(|word| {
-        TEMPLATE_WORDS.contains(&word)
-            || TEMPLATE_COMPANIONS.contains(&word)
-            || word.parse::<u32>().is_ok()
-    });
-    let is_plain_word = matches!(name, "turn" | "tool" | "sentence" | "extra");
-    is_template_marker(tag)
-        && (name.contains(['|', '｜', ':']) || has_only_marker_words && !is_plain_word)
-}
-
-/// `tag` is the text after a `<`. Templates recognize their markers only in their exact spelling, but also in code.
-fn is_template_marker(tag: &str) -> bool {
-    let Some((name, _)) = tag.split_once('>') else {
-        return false;
-    };
-    let has_bar = name.starts_with(['|', '｜']) || name.ends_with(['|', '｜']);
-    let mut words = name.split(|c: char| !c.is_alphanumeric());
-    !name.contains([' ', '<'])
-        && name.contains(char::is_alphanumeric)
-        && (has_bar || words.any(|word| TEMPLATE_WORDS.contains(&word)))
-}
-
-fn is_section(tag: &str, sections: &[&str]) -> bool {
-    let mut words = tag
-        .trim_start_matches('/')
-        .split(|c: char| !c.is_alphanumeric());
-    let name = words.next().unwrap_or_default();
-    let mut known = sections.iter().chain(&TURNS);
-    known.any(|known| name.eq_ignore_ascii_case(known))
 }
 
 #[cfg(test)]
