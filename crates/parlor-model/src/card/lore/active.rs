@@ -1,41 +1,11 @@
 //! Which entries of a lorebook are active.
 
-use super::entry::{LoreEntry, LoreTrigger, SOURCES};
+use super::context::{LoreContext, SCAN_DEPTH};
+use super::entry::LoreEntry;
 use super::search::{Activation, LoreSearch};
 use super::{Book, LoreBudget, TokenRequest, share, tokens};
-use crate::card::MacroValues;
 use std::cmp::Ordering;
 use std::collections::HashSet;
-
-/// How many of the latest lines are searched by default: a line and the answer before it.
-const SCAN_DEPTH: u32 = 2;
-
-/// The conversation so far, as the character remembers it.
-#[derive(Debug, Clone, Copy, Default)]
-pub struct LoreContext<'a> {
-    /// The lines, oldest first.
-    pub lines: &'a [&'a str],
-    /// Who said each of them, where that is known.
-    pub speakers: &'a [&'a str],
-    /// The character's name among the speakers.
-    pub me: &'a str,
-    /// What the conversation is about. It is searched however long ago it was chosen.
-    pub topic: &'a str,
-    /// The texts that an entry may search as well: the person's persona, and the card's description, personality, note,
-    /// scenario and creator's notes.
-    pub sources: [&'a str; SOURCES.len()],
-    pub trigger: LoreTrigger,
-    /// Replaces the default number of lines that are searched.
-    pub scan_depth: Option<u32>,
-    /// How many lines the character has said in the whole conversation.
-    pub said: u32,
-    /// How many lines all speakers have said in total.
-    pub all_said: u32,
-    /// Which greeting opened it, if that is known.
-    pub greeting: Option<usize>,
-    /// Values for name macros in keys, and the dice; without them, any non-zero chance succeeds.
-    pub filling: Option<&'a MacroValues>,
-}
 
 #[derive(Debug, Clone, Copy)]
 pub struct ActiveEntry<'b> {
@@ -44,19 +14,6 @@ pub struct ActiveEntry<'b> {
     pub tokens: usize,
     /// Its rank among the active entries. The lowest is dropped first.
     pub(super) priority: f64,
-}
-
-impl LoreContext<'_> {
-    /// How many of the latest lines are searched for an entry's keys.
-    pub(super) fn depth_for(&self, entry: &LoreEntry, book: &Book) -> u32 {
-        entry
-            .decorators
-            .scan_depth
-            .or(entry.scan_depth)
-            .or(book.scan_depth)
-            .or(self.scan_depth)
-            .unwrap_or(SCAN_DEPTH)
-    }
 }
 
 /// Returns the active entries in prompt order, with at most `tokens_max` tokens in total.

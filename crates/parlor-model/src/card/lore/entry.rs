@@ -3,7 +3,6 @@
 use super::decorators::{Decorators, comma_separated};
 use super::forms::{SILLYTAVERN, is_of_sillytavern};
 use super::keys::{KeyId, KeyStyle, KeysBuilder, Patterns, WholeWords};
-use super::unused::UnusedSettings;
 use super::{LorePlace, LoreRole};
 use crate::card::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use crate::card::members::{Members, count, number, truth};
@@ -130,7 +129,14 @@ pub(super) struct EntrySettings<'a> {
     pub(super) extensions: Members,
 }
 
-impl EntrySettings<'_> {
+impl<'a> EntrySettings<'a> {
+    pub(super) fn of(entry: &'a Members) -> Self {
+        Self {
+            entry,
+            extensions: entry.object("extensions").unwrap_or_default(),
+        }
+    }
+
     /// The value set under `key`, or under the name that SillyTavern's own files use for it.
     fn text(&self, key: &str) -> String {
         let value = self.extension(key);
@@ -243,16 +249,12 @@ impl LoreEntry {
     /// Reads an entry. `whole_words` is the book's default, which the entry may override.
     pub(super) fn read(
         number: usize,
-        object: &Members,
+        settings: &EntrySettings<'_>,
         whole_words: Option<bool>,
         keys: &mut KeysBuilder,
-        unused: &mut UnusedSettings,
     ) -> Self {
+        let object = settings.entry;
         let (decorators, content) = Decorators::split(&object.text("content"));
-        let settings = EntrySettings {
-            entry: object,
-            extensions: object.object("extensions").unwrap_or_default(),
-        };
         let name = Some(object.text("name"))
             .filter(|name| !name.trim().is_empty())
             .unwrap_or_else(|| object.text("comment"));
@@ -270,7 +272,7 @@ impl LoreEntry {
 
         let written = wanted.iter().filter(|key| !key.trim().is_empty());
         let flag = |key: &str| settings.flag(key).unwrap_or(false);
-        let entry = Self {
+        Self {
             number,
             keys: primary,
             lacks_secondary: secondary.len() < written.count(),
@@ -308,9 +310,7 @@ impl LoreEntry {
             ignores_budget: flag("ignore_budget"),
             decorators,
             name,
-        };
-        unused.look_at(&entry, &settings);
-        entry
+        }
     }
 
     /// A title for display: the name, or the start of the content.

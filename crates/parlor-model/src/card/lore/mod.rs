@@ -8,6 +8,7 @@
 
 mod active;
 mod budget;
+mod context;
 mod decorators;
 mod entry;
 pub(in crate::card) mod entry_text;
@@ -18,8 +19,9 @@ mod matches;
 mod search;
 mod unused;
 
-pub use active::{ActiveEntry, LoreContext, active};
+pub use active::{ActiveEntry, active};
 pub use budget::{LoreBudget, TokenRequest, head, share, tokens};
+pub use context::LoreContext;
 pub use decorators::{Decorators, without_decorators};
 pub use entry::{Logic, LoreEntry, LoreTrigger};
 
@@ -28,6 +30,7 @@ use super::limits::{LORE_ENTRIES_MAX, LORE_WRITTEN_KEYS_MAX};
 use super::macros::LORE_PART;
 use super::members::Members;
 use super::{MacroValues, trimmed};
+use entry::EntrySettings;
 use keys::{KeysBuilder, LoreKeys};
 use unused::UnusedSettings;
 
@@ -108,7 +111,10 @@ impl Book {
             .take(LORE_ENTRIES_MAX)
             .enumerate()
             .map(|(number, object)| {
-                LoreEntry::read(number, &object, whole_words, &mut keys, &mut unused)
+                let settings = EntrySettings::of(&object);
+                let entry = LoreEntry::read(number, &settings, whole_words, &mut keys);
+                unused.look_at(&entry, &settings);
+                entry
             })
             .collect();
         if objects.next().is_some() {
