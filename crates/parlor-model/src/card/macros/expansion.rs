@@ -129,6 +129,7 @@ impl<'a> MacroExpansion<'a> {
     fn write_macro(&mut self, meaning: Macro, tag: &MacroTag) {
         let values = self.values;
         let shared = values.shared.as_deref();
+
         let text: &str = match meaning {
             Macro::Group if !values.group.is_empty() => &values.group,
             Macro::Character | Macro::Group => &values.me,
@@ -145,6 +146,7 @@ impl<'a> MacroExpansion<'a> {
                     .and_then(|shared| shared.outlets.get(&name))
                     .map_or("", |lore| lore.trim_end())
             }
+
             Macro::Repeated(text, count) => &text.repeat(count.into()),
             Macro::Trim => {
                 self.out
@@ -153,8 +155,10 @@ impl<'a> MacroExpansion<'a> {
                 ""
             }
             Macro::Trimmed(text) => &self.block(&text, tag),
+
             Macro::Time { format, offset } => &self.moment(format, offset, "now"),
             Macro::Date { format } => &self.moment(format, None, "today"),
+
             Macro::Random(options) => {
                 let index = self.roll.below(options.len());
                 &self.option(&options[index])
@@ -164,6 +168,7 @@ impl<'a> MacroExpansion<'a> {
                 &self.option(&options[values.lasting.roll(&label).below(options.len())])
             }
             Macro::Roll(formula) => &self.roll_dice(&formula).unwrap_or_default(),
+
             Macro::Reverse(text) => &String::from_iter(self.argument(&text).graphemes(true).rev()),
             Macro::If {
                 condition,

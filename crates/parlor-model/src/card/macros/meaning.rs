@@ -16,10 +16,12 @@ pub(super) enum Macro {
     /// Another text of the card.
     Part(&'static str),
     Outlet(MacroSpan),
+
     Repeated(&'static str, u8),
     /// Removes the line breaks around it.
     Trim,
     Trimmed(MacroSpan),
+
     Time {
         format: &'static str,
         offset: Option<FixedOffset>,
@@ -27,9 +29,11 @@ pub(super) enum Macro {
     Date {
         format: &'static str,
     },
+
     Random(Vec<MacroSpan>),
     Pick(Vec<MacroSpan>),
     Roll(MacroSpan),
+
     Reverse(MacroSpan),
     If {
         condition: MacroSpan,
@@ -37,6 +41,7 @@ pub(super) enum Macro {
         otherwise: Option<MacroSpan>,
     },
     Variable(VariableUse),
+
     /// A comment, or the like.
     Nothing,
     /// It has an effect in other programs, and becomes nothing here.
@@ -166,13 +171,16 @@ fn without_argument(name: &str) -> Option<Macro> {
         "group" | "groupnotmuted" | "charifnotgroup" => Macro::Group,
         "persona" => Macro::Persona,
         "original" => Macro::Original,
+
         "description" | "chardescription" => Macro::Part("description"),
         "personality" | "charpersonality" => Macro::Part("personality"),
         "scenario" | "charscenario" => Macro::Part("scenario"),
         "mesexamples" | "mesexamplesraw" | "charprompt" | "charinstruction" | "chardepthprompt"
         | "charversion" => Macro::Unsupported,
+
         "newline" | "br" => Macro::Repeated("\n", 1),
         "space" => Macro::Repeated(" ", 1),
+
         "time" => Macro::Time {
             format: TIME,
             offset: None,
