@@ -5,9 +5,11 @@
 //! grammatical suffixes, are split into characters and adjacent pairs: 天气很好 is found by 天气. Vowel signs, as in
 //! Hindi, are kept because they are part of the word.
 
+mod function_words;
 mod marks;
 mod snippet;
 
+pub use self::function_words::{is_foreign, remove_function_words};
 pub use self::marks::{bond_mark, marks_of, witness_mark, world_mark};
 pub use self::snippet::{Snippet, snippet};
 use std::collections::HashSet;

@@ -6,11 +6,15 @@ use super::names::name_terms;
 use parlor_model::past_talks::{TermRun, TermSet, asks_something};
 use parlor_model::plot::{Fact, Quotations};
 use parlor_model::prompt::PromptFactKind;
+use parlor_model::words::is_foreign;
 use std::cmp::Reverse;
 use std::sync::{Arc, LazyLock};
 
 /// A person who knows a fact counts as telling it if their line contains this share of its words.
 const RETOLD_SHARE: f32 = 0.6;
+
+/// The most terms in a bare request: "Fale-me dos pescadores."
+const REQUEST_TERMS_MAX: usize = 2;
 
 pub(super) type Phrases = LazyLock<Vec<TermRun>>;
 
@@ -80,13 +84,15 @@ pub(super) struct Inquiry {
 
 impl Inquiry {
     pub(super) fn of(text: &str, mind: FactMind<'_>) -> Self {
-        let all_terms = TermSet::of(text);
+        let all_terms = TermSet::of_subjects(text);
         let run = TermRun::of(text);
         let has = |phrases: &[TermRun]| run.longest_of(phrases).is_some();
-        let asks = asks_something(text) || has(&QUESTION_WORDS);
         let terms = all_terms
             .without(&TermSet::of(&mind.me.name))
             .without(&ASKING_WORDS);
+        // Requests are recognised only in English, so in other languages any line with a verb and a subject counts as one.
+        let may_request = terms.term_count() <= REQUEST_TERMS_MAX && is_foreign(text);
+        let asks = may_request || asks_something(text) || has(&QUESTION_WORDS);
 
         Self {
             shared_min: if asks && (!has(&PERSONAL) || has(&INQUIRING)) {
@@ -102,6 +108,11 @@ impl Inquiry {
             terms,
             run,
         }
+    }
+
+    /// True if the whole line is a phrase that asks for one of these facts.
+    pub(super) fn is_phrase_of(&self, facts: &[&Arc<Fact>]) -> bool {
+        facts.iter().any(|fact| fact.asked_by.contains(&self.run))
     }
 
     pub(super) fn asks_for_any_news(&self) -> bool {

@@ -163,6 +163,13 @@ fn answer_to<'a>(
     prompt: &Prompt,
 ) -> Option<SuspectAnswer<'a>> {
     let mind = interview.mind;
+    // A world's own question has its own answer, unless the author has given the same words to a fact.
+    let is_meant_for_fact =
+        || mind.world.own_words(said) != said || inquiry.is_phrase_of(interview.witnessed);
+    if mind.world.own_question(said, mind.me).is_some() && !is_meant_for_fact() {
+        return None;
+    }
+
     if !mind.is_in_mystery() {
         let candidates = inquiry.candidates(mind, interview.witnessed, interview.in_mind);
         let (_, known) = candidates.into_iter().next()?;

@@ -57,7 +57,7 @@ fn prompt(world: &World, who: &str, said: &str) -> Prompt {
         sentiment: 0.0,
     });
     prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
-    prompt.tact = world.tact([(true, said)]);
+    prompt.tact = world.crisis_phrases.tact([(true, said)]);
     prompt
 }
 
@@ -321,5 +321,29 @@ fn check_reports_invalid_facts_and_actions_with_their_position() {
             problems.starts_with("mill.toml:3:") && problems.contains(says),
             "{problems}"
         );
+    }
+}
+
+#[test]
+fn articles_and_prepositions_ask_for_no_fact_and_an_exact_question_keeps_its_answer() {
+    const GULL: &str = "Uma gaivota entrou pela claraboia e roubou o melhor robalo do dia.";
+    let plot = format!(
+        "facts = [{{ text = \"{GULL}\", known_by = [\"bo\"] }}]\n\
+         questions = {{ peixe = [\"Qual é o melhor robalo?\"] }}\nanswers = {{ peixe = [\"O meu.\"] }}"
+    );
+    let world = world(&plot).unwrap();
+    let words_for = |said| ask(&world, "bo", said, &[trusted(0.0)]).0.scripted_words;
+
+    for said in [
+        "Quem é a senhora?",
+        "O que é que vende?",
+        "O que acha do Joaquim?",
+        "Passa pela praça?",
+        "Bo, qual e o melhor robalo",
+    ] {
+        assert_eq!(words_for(said), None, "{said}");
+    }
+    for said in ["Quem roubou o robalo?", "Fale-me da gaivota."] {
+        assert_eq!(words_for(said).as_deref(), Some(GULL), "{said}");
     }
 }

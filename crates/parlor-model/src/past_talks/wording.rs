@@ -1,7 +1,8 @@
 //! Compares individual texts by their words, ignoring inflection as recall does.
 
 use super::subjects::LineTraits;
-use super::terms::{Term, distinct_terms, folded_words};
+use super::terms::{Term, TermCache, distinct_terms, folded_words};
+use crate::words::remove_function_words;
 
 /// The distinct terms of a text, without filler words.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -10,6 +11,15 @@ pub struct TermSet(Vec<Term>);
 impl TermSet {
     pub fn of(text: &str) -> Self {
         Self(distinct_terms(text))
+    }
+
+    /// The terms that say what a text is about: those of [`Self::of`] without articles and prepositions, in any language.
+    pub fn of_subjects(text: &str) -> Self {
+        let mut words = folded_words(text);
+        remove_function_words(&mut words);
+        let mut terms = TermCache::default().terms(&words);
+        terms.dedup();
+        Self(terms)
     }
 
     #[must_use]
@@ -21,6 +31,10 @@ impl TermSet {
                 .filter(|term| !other.has(*term))
                 .collect(),
         )
+    }
+
+    pub fn term_count(&self) -> usize {
+        self.0.len()
     }
 
     /// True if there is at least one term, and all of them are also in `other`.

@@ -1,6 +1,8 @@
 //! What characters answer a person when no language model speaks for them.
 
+use super::{Character, Origin, World};
 use crate::name::Slug;
+use crate::text::searchable;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::Deserialize;
 use serde_json::{Map, json};
@@ -9,7 +11,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with its description for authors.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 73] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 80] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -63,16 +65,23 @@ pub const SHARED_QUESTIONS: [(&str, &str); 73] = [
     ("bad-day", "The person is tired, bored or worried."),
     ("good-night", "Good night. Default: the answers to goodbye."),
     ("goodbye", "The person leaves."),
+    ("take-care", "Used instead of goodbye and good-night after a line that was not understood. No jokes. Default: a sentence in English."),
     ("introduced", "The person says their name, which is #you# from now on."),
     ("told", "Not used: a script does not repeat what a person states. It is accepted so that older files load."),
+    ("noted", "The person states something harmless about themselves, such as their age. Answer warmly. Default, here and for the four keys below: plain sentences in English."),
+    ("noted-home", "The person says where they live, or come from."),
+    ("noted-work", "The person says what their job is."),
+    ("noted-pet", "The person says that they have a pet."),
+    ("noted-like", "The person likes something that one of the cast likes."),
     ("remembered", "The person asks for their name, home, job or pet's name. #told# gives it: \"you live in Lisbon\". Pass no judgement on it."),
     ("not-sure", "Used instead of remembered if the person has since said something on that subject which was not understood. Default: a plain sentence."),
     ("not-told", "The person asks something about themselves that they have not said."),
     ("no-name", "The person asks for their own name, and has not said it. After an answer that ends in \"your name?\", a reply of one word is taken as their name."),
     ("again", "A question whose answers have all been given twice."),
-    ("unwritten", "Any other question about the character. Default: the answers to unknown."),
+    ("unwritten", "Any other short and harmless question about the character. Default: the answers to unknown."),
     ("unknown", "Any other question. It may be about something serious, so the character should only admit that it has no answer."),
-    ("listening", "Any other line. It may be about something serious, so the answer should not praise, urge or mock."),
+    ("listening", "Any other line. It may be about something serious, so the answer should be short and kind, and not praise, urge or joke."),
+    ("scripted", "Follows unknown, and the second listening: says that this is a script, and what the character can talk about. No jokes. Default: a sentence in English."),
     ("note-own", "In a mystery: the player puts a note to the suspect who told it. Default, here and for the keys below: plain sentences."),
     ("note-lie", "In a mystery: the note is the suspect's own lie, which is not exposed yet. Default: the answers to note-own, which don't give the lie away."),
     ("note-exposed", "In a mystery: the note is the suspect's own lie, and the player has heard the truth."),
@@ -135,13 +144,89 @@ impl JsonSchema for AnswersTable {
 pub struct ScriptedAnswers {
     /// The world's own questions, each with the phrases that ask it.
     pub questions: BTreeMap<String, Vec<String>>,
+    /// The names of those questions, by the [`letters_of`] each of their phrases.
+    by_phrase: BTreeMap<String, Vec<String>>,
     /// For characters who have no answer of their own.
     pub everybody: AnswersTable,
     pub by_character: BTreeMap<Slug, AnswersTable>,
 }
 
 impl ScriptedAnswers {
+    pub(super) fn new(
+        questions: BTreeMap<String, Vec<String>>,
+        everybody: AnswersTable,
+        by_character: BTreeMap<Slug, AnswersTable>,
+    ) -> Self {
+        let mut by_phrase: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (name, phrases) in &questions {
+            for phrase in phrases {
+                by_phrase
+                    .entry(letters_of(phrase))
+                    .or_default()
+                    .push(name.clone());
+            }
+        }
+        Self {
+            questions,
+            by_phrase,
+            everybody,
+            by_character,
+        }
+    }
+
+    /// A character's own answers to a question. Only those of the world's file have any.
+    pub fn own(&self, question: &str, me: &Character) -> &[String] {
+        let own = self.by_character.get(&me.slug);
+        let own = own.filter(|_| me.origin == Origin::World);
+        own.map_or(&[], |table| table.to(question))
+    }
+
+    /// True if the world has an answer that this character may give.
+    pub fn has(&self, question: &str, me: &Character) -> bool {
+        !self.own(question, me).is_empty() || !self.everybody.to(question).is_empty()
+    }
+
+    /// The question of the world's own that a line is exactly, if `me` can answer it. Case, accents and punctuation
+    /// make no difference, and neither does the character's name at either end.
+    pub fn exact_question(&self, line: &str, me: &Character) -> Option<&str> {
+        if self.by_phrase.is_empty() {
+            return None;
+        }
+        let letters = letters_of(line);
+        let names: Vec<_> = me
+            .name
+            .split(' ')
+            .chain([me.name.as_str()])
+            .map(letters_of)
+            .collect();
+        let unaddressed = names
+            .iter()
+            .flat_map(|name| [letters.strip_prefix(name), letters.strip_suffix(name)]);
+
+        let phrases = [letters.as_str()].into_iter().chain(unaddressed.flatten());
+        let mut asked = phrases
+            .filter_map(|phrase| self.by_phrase.get(phrase))
+            .flatten();
+        asked
+            .find(|question| self.has(question, me))
+            .map(String::as_str)
+    }
+
     pub fn is_empty(&self) -> bool {
         self.everybody.0.is_empty() && self.by_character.is_empty()
     }
+}
+
+impl World {
+    /// See [`ScriptedAnswers::exact_question`].
+    pub fn own_question(&self, line: &str, me: &Character) -> Option<&str> {
+        self.visiting.answers.exact_question(line, me)
+    }
+}
+
+/// The letters and digits of a text, in lower case and without accents.
+fn letters_of(text: &str) -> String {
+    let mut letters = searchable(text);
+    letters.retain(char::is_alphanumeric);
+    letters
 }

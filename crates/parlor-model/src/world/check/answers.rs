@@ -53,11 +53,7 @@ pub(super) fn check(
         }
     }
 
-    ScriptedAnswers {
-        questions: file.questions.clone(),
-        everybody: common_answers(file),
-        by_character,
-    }
+    ScriptedAnswers::new(file.questions.clone(), common_answers(file), by_character)
 }
 
 /// The table `[answers]`. A mystery without a dialect gets plain answers, since its suspects would otherwise speak

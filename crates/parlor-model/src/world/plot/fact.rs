@@ -76,7 +76,7 @@ impl Fact {
         Self {
             id,
             name: None,
-            terms: TermSet::of(&text),
+            terms: TermSet::of_subjects(&text),
             text,
             known_by,
             secrecy: FactSecrecy::None,

@@ -161,7 +161,7 @@ impl PlaythroughFact {
         let text = self.text.clone()?;
         if let Some(fact) = in_world {
             return Some(Fact {
-                terms: TermSet::of(&text),
+                terms: TermSet::of_subjects(&text),
                 text,
                 ..fact.clone()
             });
