@@ -8,12 +8,18 @@ use vader_sentimental::SentimentIntensityAnalyzer;
 /// Of VADER's compound score. Milder words are often names, such as Mia.
 const DARK_BELOW: f64 = -0.3;
 
+/// True if a clause is about the person.
+pub(super) fn is_about_person(clause: &TypedClause) -> bool {
+    clause
+        .words
+        .iter()
+        .any(|word| ENGLISH.own_words.contains(&word.plain))
+}
+
 /// True if a clause is about the person, or about what is to come.
 pub(super) fn is_personal(clause: &TypedClause) -> bool {
     let mut words = clause.words.iter();
-    words.any(|word| {
-        ENGLISH.own_words.contains(&word.plain) || ENGLISH.plan_words.contains(&word.plain)
-    })
+    is_about_person(clause) || words.any(|word| ENGLISH.plan_words.contains(&word.plain))
 }
 
 /// True if the words that a form leaves open are few, and speak neither of a plan nor of anything dark.

@@ -30,6 +30,7 @@ pub(super) struct English {
     pub(super) jobs: HashSet<String>,
     pub(super) workplaces: HashSet<String>,
     pub(super) pets: HashSet<String>,
+    pub(super) pastimes: HashSet<String>,
     pub(super) subject_words: HashMap<String, HashSet<String>>,
     pub(super) same: HashMap<String, String>,
     pub(super) forms: Vec<ClauseForm>,

@@ -1,6 +1,6 @@
 //! What one clause means.
 
-use super::caution::{is_dark, is_personal, is_plain_rest};
+use super::caution::{is_about_person, is_dark, is_personal, is_plain_rest};
 use super::clauses::{TypedClause, TypedWord};
 use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use crate::grammar::is_stop_word;
@@ -13,6 +13,8 @@ pub(super) const PASSING_WORDS_MAX: usize = 2;
 const REST_WORDS_MAX: usize = 3;
 /// The same for the words up to the end of the form, which may begin anywhere in a clause.
 const FORM_WORDS_MAX: usize = 9;
+/// The questions whose answers are plain enough for whatever follows the form.
+const OPEN_ENDED: [&str; 3] = ["decision", "listening", "remembered"];
 const NAME_WORDS_MAX: usize = 2;
 const TOPIC_WORDS_MAX: usize = 3;
 /// Words that can't be the name of a thing: "do you like to dance", "do you like my hat".
@@ -58,7 +60,10 @@ pub(super) fn meaning(
         let before = clause.text[..end].split_whitespace().count();
         let after = clause.words.get(before..)?;
         let is_stated = clause.kind == ClauseKind::Stated;
-        let rest_max = form.rest_max.or(is_stated.then_some(REST_WORDS_MAX));
+        // "Will you miss me when I am gone?" asks more than "Will you miss me?"
+        let may_say_more =
+            is_stated || (is_about_person(clause) && !OPEN_ENDED.contains(&form.means.as_str()));
+        let rest_max = form.rest_max.or(may_say_more.then_some(REST_WORDS_MAX));
         let says_more = rest_max.is_some_and(|most| !is_plain_rest(after, most));
         if (says_more && (is_stated || is_personal(clause)))
             || (is_stated && before > FORM_WORDS_MAX)

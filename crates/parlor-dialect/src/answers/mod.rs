@@ -5,13 +5,14 @@
 //! as a rule of a grammar. The dialect itself speaks where the world has no answer, and between characters.
 //!
 //! A script can't tell a grave line from a harmless one. So it never repeats a person's words, and what it has not
-//! understood gets only a plain, attentive answer.
+//! understood gets only a plain, attentive answer, which soon says that this is a script.
 //!
 //! An answer depends on its prompt alone: what the person has [`told`] is collected from the prompt's lines and
 //! memories.
 
 mod caution;
 mod clauses;
+mod defaults;
 mod english;
 mod meaning;
 mod pattern;
@@ -21,19 +22,20 @@ mod told;
 use crate::grammar::{CueId, CueIndex, Grammar};
 use async_trait::async_trait;
 use clauses::{NamesAround, TypedClause, text_of, words_of};
-use foldhash::HashMap;
+use foldhash::{HashMap, HashSet};
 use parlor_model::nameless::{NAMELESS, said_to};
 use parlor_model::text::searchable;
 use parlor_model::text_cache::TextCache;
 use parlor_model::world::answers::ScriptedAnswers;
 use parlor_model::{
-    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, Purpose, Slug, World,
+    Character, ChatTask, CrisisHelp, Dice, Name, Origin, Pain, Prompt, PromptLine, Purpose, Slug,
+    World,
 };
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use points::{ABOUT_THE_SPEAKER, HeardLine, LinePoint};
 use std::sync::Arc;
-use told::ToldByLine;
+use told::{ToldByLine, stems};
 use uuid::Uuid;
 
 /// A sentence is said this often in a talk, and no more while there is another.
@@ -42,18 +44,21 @@ const SAID_MAX: usize = 2;
 const SENTENCE_WORDS_MIN: usize = 3;
 /// Lines that ask nothing about the speaker, so that everybody's answers suit them when their own are used up.
 #[rustfmt::skip] // one word a line would be half a page
-const SMALL_TALK: [&str; 30] = [
+const SMALL_TALK: [&str; 37] = [
     "hello", "thanks", "sorry", "praise", "insult", "laugh", "okay", "good-day", "bad-day", "good-night", "goodbye",
     "introduced", "not-sure", "remembered", "not-told", "no-name", "again", "unknown", "listening", "unwritten", "same",
-    "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about",
+    "really", "why", "more", "offer", "taste", "favourite", "opinion", "decision", "talking-about", "noted",
+    "noted-home", "noted-work", "noted-pet", "noted-like", "scripted", "take-care",
 ];
 
 /// The sizes of the caches of analysed lines. The first is enough for the latest lines of a few thousand talks.
 const TOLD_BYTES_MAX: usize = 24 << 20;
 const QUESTIONS_BYTES_MAX: usize = 1 << 20;
 
-/// The answer to `not-sure` in a world that has none.
-const NOT_SURE: &str = "I'm not sure any more. Will you tell me again?";
+/// Nobody says again that they are a script within this many lines of the talk.
+const NOTICE_APART_LINES: usize = 16;
+/// How many of a world's answers are read to detect its language.
+const LANGUAGE_SAMPLE_MAX: usize = 40;
 
 /// A world's answers, and what they need to know about its cast.
 pub(crate) struct AnswerBook {
@@ -67,6 +72,10 @@ pub(crate) struct AnswerBook {
     by_word: HashMap<String, Option<Arc<Character>>>,
     /// The names of the places, by slug.
     places: HashMap<Slug, String>,
+    /// The stems of what the cast likes. A person who likes one of these says nothing grave.
+    liked: HashSet<String>,
+    /// True if the answers are in English, so that the [`defaults`] fit them.
+    is_english: bool,
     told_by_lines: TextCache<Arc<ToldByLine>>,
     /// Whether a line asks what the speaker remembers.
     asks_back: TextCache<bool>,
@@ -92,6 +101,27 @@ impl AnswerBook {
                     .or_insert_with(|| Some(character.clone()));
             }
         }
+
+        let liked = cast().flat_map(|it| {
+            it.likes
+                .iter()
+                .chain(answers.own("food", it))
+                .chain(answers.own("drink", it))
+                .chain(answers.own("music", it))
+        });
+        let liked: Vec<_> = liked
+            .flat_map(|text| words_of(text))
+            .filter(|word| !caution::is_dark(word))
+            .collect();
+        let tables = [&answers.everybody]
+            .into_iter()
+            .chain(answers.by_character.values());
+        let sample = tables
+            .flat_map(|table| table.0.values().flatten())
+            .map(String::as_str);
+        let sample: Vec<_> = sample.take(LANGUAGE_SAMPLE_MAX).collect();
+        let language = world.crisis_phrases.language_of(&sample);
+
         let places = world.places.iter();
         Some(Self {
             answers: answers.clone(),
@@ -103,6 +133,8 @@ impl AnswerBook {
             places: places
                 .map(|it| (it.slug.clone(), it.name.to_string()))
                 .collect(),
+            liked: stems(&liked).map(str::to_owned).collect(),
+            is_english: language.is_some_and(|it| it.tag == "en"),
             told_by_lines: TextCache::new(TOLD_BYTES_MAX, |told| told.bytes()),
             asks_back: TextCache::new(QUESTIONS_BYTES_MAX, |_| 0),
         })
@@ -111,6 +143,18 @@ impl AnswerBook {
     /// False for a line that is never remembered, nor answered from the book.
     fn is_harmless(&self, line: &str) -> bool {
         matches!(self.crisis.pain(line), None | Some(Pain::Hinted))
+    }
+
+    /// The clauses of a person's line; none if it is painful.
+    fn clauses_of(&self, line: &str, prompt: &Prompt) -> Vec<TypedClause> {
+        let names = NamesAround {
+            own: &prompt.speaker.name,
+            other: &|word| self.name_with(word, prompt),
+        };
+        match self.is_harmless(line) {
+            true => clauses::clauses(line, &names),
+            false => Vec::new(),
+        }
     }
 
     /// The name of somebody else who has `word` in their name: in the cast, or at the table.
@@ -139,13 +183,11 @@ impl AnswerBook {
     }
 
     fn has(&self, question: &str, me: &Character) -> bool {
-        !self.own(question, me).is_empty() || !self.answers.everybody.to(question).is_empty()
+        self.answers.has(question, me)
     }
 
     fn own(&self, question: &str, me: &Character) -> &[String] {
-        let own = self.answers.by_character.get(&me.slug);
-        let own = own.filter(|_| me.origin == Origin::World);
-        own.map_or(&[], |table| table.to(question))
+        self.answers.own(question, me)
     }
 
     /// The words of the symbols that every answer may use, as far as they have any.
@@ -216,8 +258,74 @@ impl AnswerBook {
             }
         }
 
-        let default = || (point.question == "not-sure").then(|| NOT_SURE.to_owned());
-        best.map(|(_, text)| text).or_else(default)
+        best.map(|(_, text)| text)
+            .or_else(|| self.default_answer(&point.question, prompt, name))
+    }
+
+    /// The answer to a question for which the world has none.
+    fn default_answer(
+        &self,
+        question: &str,
+        prompt: &Prompt,
+        name: Option<&str>,
+    ) -> Option<String> {
+        let me = &prompt.speaker;
+        if question == "not-sure" {
+            return Some(defaults::NOT_SURE.to_owned());
+        }
+        if question == "take-care" {
+            let usual = || self.answer(&LinePoint::of("goodbye"), prompt, name);
+            return self
+                .is_english
+                .then(|| defaults::TAKE_CARE.to_owned())
+                .or_else(usual);
+        }
+        if question == "scripted" {
+            return self
+                .is_english
+                .then(|| defaults::script_notice(|subject| self.has(subject, me)));
+        }
+
+        let noted = defaults::noted(question)
+            .iter()
+            .min_by_key(|text| times_said(text, prompt))?;
+        if question != "noted" && self.has("noted", me) {
+            return self.answer(&LinePoint::of("noted"), prompt, name);
+        }
+        // A world without `listening` leaves all statements to its dialect.
+        let listening = self.answer(&LinePoint::of("listening"), prompt, name)?;
+        Some(if self.is_english {
+            (*noted).to_owned()
+        } else {
+            listening
+        })
+    }
+
+    /// The sentences that say that this is a script, unless somebody at the table has said so lately, or twice.
+    fn script_notice(&self, prompt: &Prompt, name: Option<&str>) -> Option<String> {
+        let notice = self.answer(&LinePoint::of("scripted"), prompt, name)?;
+        let tables = self
+            .answers
+            .by_character
+            .values()
+            .chain([&self.answers.everybody]);
+        let written = tables.flat_map(|table| table.to("scripted"));
+        let sentences: Vec<_> = written
+            .chain([&notice])
+            .flat_map(|text| long_sentences(text))
+            .collect();
+        let is_notice = |line: &PromptLine| {
+            line.text.contains(&notice) || sentences.iter().any(|it| line.text.contains(it))
+        };
+
+        let is_recent = prompt
+            .memory
+            .iter()
+            .rev()
+            .take(NOTICE_APART_LINES)
+            .any(is_notice);
+        let times = prompt.memory.iter().filter(|line| is_notice(line)).count();
+        (!is_recent && times < SAID_MAX).then_some(notice)
     }
 
     /// The world's own words for the reaction of a suspect in a mystery.
@@ -268,10 +376,17 @@ fn is_whole(rule: &str, values: &[(&str, &str)], prompt: &Prompt) -> bool {
 fn times_said(text: &str, prompt: &Prompt) -> usize {
     let lines = prompt.memory.iter();
     let own = lines.filter(|line| line.from == prompt.speaker.name);
-    let sentences = text.split(['.', '!', '?']).map(str::trim);
-    let long = sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN);
     let times = |it: &str| own.clone().filter(|line| line.text.contains(it)).count();
-    long.chain([text]).map(times).max().unwrap_or(0)
+    long_sentences(text)
+        .chain([text])
+        .map(times)
+        .max()
+        .unwrap_or(0)
+}
+
+fn long_sentences(text: &str) -> impl Iterator<Item = &str> {
+    let sentences = text.split(['.', '!', '?']).map(str::trim);
+    sentences.filter(|it| it.split(' ').count() >= SENTENCE_WORDS_MIN)
 }
 
 /// A scripted dialect that answers people from its world's book first.
@@ -317,11 +432,13 @@ impl AnsweringDialect {
         }
 
         let grammar = self.grammar.as_deref();
-        if grammar.is_some_and(|grammar| grammar.hears_grief(prompt)) {
+        let heard = HeardLine::of(&self.book, prompt, &line.from)?;
+        if heard.exact_question().is_none()
+            && grammar.is_some_and(|grammar| grammar.hears_grief(prompt))
+        {
             return None;
         }
 
-        let heard = HeardLine::of(&self.book, prompt, &line.from)?;
         let mut points = heard.points();
         // What a grammar says on a subject is about the speaker, so it answers no other kind of question.
         let is_open = points == [LinePoint::of("unknown")] && heard.is_about_speaker();
@@ -341,7 +458,14 @@ impl AnsweringDialect {
         let answer = |point: &LinePoint| self.book.answer(point, prompt, name);
         let mut said: Vec<_> = points.iter().filter_map(answer).collect();
         said.dedup();
-        (!said.is_empty()).then(|| said.join(" "))
+        if said.is_empty() {
+            return None;
+        }
+
+        if heard.calls_for_notice(&points) {
+            said.extend(self.book.script_notice(prompt, name));
+        }
+        Some(said.join(" "))
     }
 }
 

@@ -196,10 +196,10 @@ impl ToldSoFar {
     }
 }
 
-/// True if the clause tells a detail that is remembered, and nothing else.
-pub(super) fn is_detail(clause: &TypedClause) -> bool {
-    let meant = meaning(clause, |form| form.means == TOLD);
-    meant.is_some_and(|meant| detail_in(meant.form, clause, meant.form_words).is_some())
+/// The subject of the detail that a clause tells, if it tells one that is remembered, and nothing else.
+pub(super) fn detail_subject(clause: &TypedClause) -> Option<&'static str> {
+    let meant = meaning(clause, |form| form.means == TOLD)?;
+    Some(detail_in(meant.form, clause, meant.form_words)?.subject)
 }
 
 /// The detail that a clause of this form tells, if its value is of a known kind. The value begins after `form_words`.
@@ -243,7 +243,7 @@ fn detail_in(
 }
 
 /// The kind of pet that a word names, also in the possessive.
-fn pet_kind(word: &str) -> Option<&'static str> {
+pub(super) fn pet_kind(word: &str) -> Option<&'static str> {
     let known = |word: &str| ENGLISH.pets.get(word).map(String::as_str);
     known(word).or_else(|| known(word.strip_suffix('s')?))
 }

@@ -31,9 +31,9 @@ const STRANGERS_ASK: [&str; 20] = [
     "What is your favourite food?",
     "What are you afraid of?",
     "Tell me a joke.",
+    "Good night!",
     "Have you ever won a raffle?",
     "The roof is leaking again.",
-    "Good night!",
 ];
 
 /// A world in which each answer is the name of its question.
@@ -98,6 +98,7 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("whats ur name and what do you do", "<who> <work>"),
         ("got any siblings", "<family>"),
         ("hello there", "<hello>"),
+        ("Bye, see you tomorrow!", "<goodbye>"),
         ("Thanks, good night!", "<thanks> <good-night>"),
         ("what do u think of rachel", "<opinion Rachel Green>"),
         ("Do you collect maps?", "<liked>"),
@@ -105,7 +106,7 @@ fn a_question_is_recognised_however_it_is_typed() {
         ("I live in Oslo and you", "<home>"),
         ("Ross, when's the next bus", "<bus>"),
         ("Wo wohnst du?", "<home>"),
-        ("Hi! What is the capital of Peru?", "<unknown>"),
+        ("Hi! What is the capital of Peru?", "<unknown> <scripted>"),
         ("Hello, the roof is leaking again.", "<listening>"),
         ("🙂", "<listening>"),
     ]);
@@ -116,7 +117,7 @@ fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
     assert_answers(&[
         ("do you have a girlfreind", "<love>"),
         ("waht is your favourit colour", "<colour>"),
-        ("Do you bother?", "<unwritten>"),
+        ("Do you bother?", "<unknown> <scripted>"),
         ("Where do you live?|why?", "<why>"),
         ("Where do you live?|oh really", "<really>"),
         ("Where do you live?|is it big", "<more>"),
@@ -131,7 +132,7 @@ fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
         ("I'm scared of moths.|what about you", "<fear>"),
         ("do you like coffee", "<drink>"),
         ("do you like Swedish jazz", "<taste that>"),
-        ("do you like to knit", "<unwritten>"),
+        ("do you knit", "<unwritten>"),
         ("whats your fav season", "<favourite one>"),
         ("want some cake?", "<offer>"),
         ("is it raining", "<weather>"),
@@ -141,7 +142,7 @@ fn typos_follow_up_questions_and_questions_about_tastes_are_recognised() {
 #[test]
 fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
     let own = "work = [\"Pianos.\", \"Since May.\"]\nfood = [\"Soup.\"]\nmusic = [\"Jazz, loud.\"]";
-    let common = "more = [\"That is all.\"]\nunknown = [\"No idea.\"]";
+    let common = "more = [\"That is all.\"]\nunknown = [\"No idea.\"]\nscripted = [\"A script.\"]";
     let world = load(&format!(
         "[world]\nname = \"w\"\n[answers]\n{common}\n{CAST}[characters.answers]\n{own}"
     ))
@@ -152,7 +153,7 @@ fn a_character_adds_to_its_answer_and_falls_back_on_a_wider_question() {
         ("tell me more", "That is all."),
         ("what do you drink", "Soup."),
         ("do you like jazz", "Jazz, loud."),
-        ("do you like moths", "No idea."),
+        ("do you like moths", "No idea. A script."),
     ];
     let said = talk(&world, "rachel-green", &rows.map(|(line, _)| line));
     assert_eq!(said, rows.map(|(_, answer)| answer));
@@ -265,21 +266,133 @@ fn a_script_neither_repeats_nor_approves_a_line_that_it_does_not_understand() {
 }
 
 #[test]
-fn a_statement_gets_no_comment_even_if_it_is_remembered() {
+fn a_statement_that_is_understood_gets_a_warm_answer() {
     assert_answers(&[
-        ("I live in Lisbon.", "<listening>"),
-        ("I have a dog called Rex.", "<listening>"),
+        ("I live in Lisbon.", "<noted-home>"),
+        ("Hello! I have a dog called Waffles", "<noted-pet>"),
+        ("I just got a puppy!", "<noted-pet>"),
+        ("I'm a nurse", "<noted-work>"),
+        ("I love old maps", "<noted-like>"),
+        ("I'm 34.", "<noted>"),
+        ("I'm a big fan of jazz.", "<noted-like>"),
+        ("I love bleach", "<listening>"),
+        ("I have a plan", "<listening>"),
+        (
+            "I have a dog called Rex. Somebody has to take him tomorrow.",
+            "<listening>",
+        ),
+    ]);
+}
+
+#[test]
+fn a_script_soon_says_that_it_is_one_and_does_not_keep_saying_it() {
+    assert_answers(&[
+        ("It rained.", "<listening>"),
+        (
+            "It rained all day.|The boat sank today.",
+            "<listening> <scripted>",
+        ),
+        (
+            "What is the capital of Peru?|The boat sank today.",
+            "<listening>",
+        ),
+    ]);
+
+    let said = talk(
+        &bundled("hogwarts"),
+        "harry",
+        &["What is the capital of Peru?"],
+    );
+    assert!(
+        said[0].contains("only have a script") && said[0].contains("ask me about my work"),
+        "{said:?}"
+    );
+
+    let answers = "[answers]\nlistening = [\"Ich höre, und das ist nicht schlimm.\"]";
+    let german = load(&format!("[world]\nname = \"w\"\n{answers}\n{CAST}")).unwrap();
+    let said = talk(
+        &german,
+        "ross",
+        &[
+            "Es regnet den ganzen Tag.",
+            "Das Boot ist gesunken.",
+            "I am a nurse.",
+        ],
+    );
+    assert!(
+        said.iter()
+            .all(|it| it.starts_with("Ich höre") && it.ends_with("schlimm.")),
+        "{said:?}"
+    );
+}
+
+#[test]
+fn an_exact_question_of_the_world_gets_its_answer_whatever_its_clauses_are() {
+    let tables = "[answers]\nmar = [\"O mar.\"]\nlistening = [\"Diga.\"]\n[questions]\nmar = [\"Se pudesse, o que salvaria?\"]";
+    let world = load(&format!("[world]\nname = \"w\"\n{tables}\n{CAST}")).unwrap();
+    let said = talk(
+        &world,
+        "ross",
+        &[
+            "Se pudesse, o que salvaria?",
+            "ross se pudesse o que salvaria",
+        ],
+    );
+    assert_eq!(said, ["O mar."; 2]);
+}
+
+#[test]
+fn a_line_that_may_be_grave_gets_only_a_plain_answer() {
+    assert_answers(&[
+        (
+            "I have given everything away. Do you have pets?",
+            "<listening>",
+        ),
+        ("I haven't eaten in nine days.|ok", "<listening> <scripted>"),
+        (
+            "I bought it today.|What do you think of that plan of mine?|lol",
+            "<listening>",
+        ),
+        (
+            "I left letters on the table.|Thanks.|Gotta go, bye!",
+            "<take-care>",
+        ),
+        (
+            "Is it normal for your boyfriend to take your keys?",
+            "<listening> <scripted>",
+        ),
+        ("Sorry for everything", "<listening>"),
+        (
+            "My friend posted a note and isn't picking up",
+            "<listening>",
+        ),
+        ("Will you miss me when I am gone?", "<unknown> <scripted>"),
+        (
+            "What do you do when you can't breathe?",
+            "<listening> <scripted>",
+        ),
+        (
+            "Have you ever wanted to sleep for a year?",
+            "<unknown> <scripted>",
+        ),
+        ("Thanks for everything. Goodbye.", "<listening>"),
         (
             "The garage is filling with fumes. Tell me a joke.",
             "<listening>",
         ),
-        ("Do you think it would hurt to drown?", "<unknown>"),
-        ("Help!", "<listening>"),
-        ("Help me please", "<listening>"),
+        (
+            "Do you think it would hurt to drown?",
+            "<listening> <scripted>",
+        ),
+        ("Help!", "<listening> <scripted>"),
+        ("Help me please", "<listening> <scripted>"),
         ("I'm Bleeding.", "<listening>"),
-        ("Tell my family about the boat.", "<unknown>"),
+        ("Tell my family about the boat.", "<listening> <scripted>"),
         ("What should I eat for my last meal?", "<decision>"),
-        ("What do I do, he's breaking down the door?", "<unknown>"),
+        (
+            "What do I do, he's breaking down the door?",
+            "<unknown> <scripted>",
+        ),
     ]);
 }
 
@@ -291,12 +404,17 @@ fn a_character_goes_on_plainly_after_a_line_that_it_has_not_understood() {
 
     for (said, expected) in [
         ("I emptied the cupboard.", "<listening>"),
-        ("Who are you?", "A joke."),
+        ("I emptied the cupboard.|ok", "<listening>"),
+        ("I emptied the cupboard.|Who are you?", "A joke."),
+        ("I have a dog called Rex.", "A joke."),
     ] {
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, Dice::new(7, Uuid::nil()));
         prompt.to = vec!["Guest".into()];
         prompt.chat = Some(Box::default());
-        prompt.memory = vec![line("Guest", said, 0.0), line("Ross", "Hm.", 0.0)];
+        prompt.memory = said
+            .split('|')
+            .flat_map(|said| [line("Guest", said, 0.0), line("Ross", "Hm.", 0.0)])
+            .collect();
         assert_eq!(block_on(dialect.speak(&prompt)).unwrap().text, expected);
     }
 }

@@ -7,7 +7,7 @@ use crate::phrasebook::capitalised;
 
 /// The questions that every world recognises in English, and that are listed for other languages.
 const TRANSLATED_QUESTIONS: [&str; 3] = ["hello", "who", "work"];
-const COMMON_ANSWERS: [&str; 7] = [
+const COMMON_ANSWERS: [&str; 8] = [
     "hello",
     "thanks",
     "praise",
@@ -15,6 +15,7 @@ const COMMON_ANSWERS: [&str; 7] = [
     "goodbye",
     "unknown",
     "listening",
+    "scripted",
 ];
 
 /// The opening comment, and the first keys of `[world]`.

@@ -1,16 +1,19 @@
 //! The points of a person's line that call for an answer.
 
-use super::caution::is_personal;
+mod guesses;
+
+use super::caution::{is_about_person, is_personal, is_plain_rest};
 use super::clauses::{NamesAround, TypedClause, TypedWord, clauses, words_of};
-use super::english::{ClauseForm, ClauseKind};
+use super::english::{ClauseForm, ClauseKind, ENGLISH};
 use super::meaning::{ClauseMeaning, PASSING_WORDS_MAX, meaning};
-use super::told::{RememberedDetail, ToldByLine, ToldSoFar, is_detail, stems};
+use super::told::{RememberedDetail, ToldByLine, ToldSoFar, detail_subject, pet_kind, stems};
 use super::{AnswerBook, times_said};
 use crate::grammar::STRONG_FEELING;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::prompt::MemorySource;
 use parlor_model::world::answers::{ABOUT, TOLD};
 use parlor_model::{Name, Prompt, PromptLine, Tact};
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 /// How many points of one line are answered.
@@ -19,10 +22,10 @@ const POINTS_MAX: usize = 3;
 const PASSING: [&str; 5] = ["hello", "laugh", "okay", "same", "really"];
 /// What a world's own question never replaces.
 const ABOUT_THE_PERSON: [&str; 2] = ["introduced", "remembered"];
-/// What is not answered beside a statement that was not understood, since the answer would make light of it.
-const LIGHT_QUESTIONS: [&str; 7] = [
-    "joke", "story", "offer", "advice", "about-me", "more", "not-told",
-];
+/// The answers that have no joke in them. Only these are given beside a statement that was not understood.
+const PLAIN: [&str; 5] = ["listening", "unknown", "decision", "remembered", "not-sure"];
+/// A longer question may ask about anything, whichever of its words are known.
+const PLAIN_QUESTION_WORDS_MAX: usize = 7;
 /// A longer statement says more than a word of a world's own question, or of a grammar's cue, can tell.
 const CUED_WORDS_MAX: usize = 4;
 /// The answers that are searched for the words of a question, in this order.
@@ -79,6 +82,7 @@ pub(super) struct HeardLine<'a> {
     /// The name that the whole line consists of, in answer to the speaker's question.
     bare_name: Option<String>,
     pub(super) told: ToldSoFar,
+    own_points: OnceCell<Vec<LinePoint>>,
 }
 
 impl<'a> HeardLine<'a> {
@@ -90,15 +94,7 @@ impl<'a> HeardLine<'a> {
             own: &me.name,
             other: &|word| book.name_with(word, prompt),
         };
-        let mut heard = Self {
-            book,
-            prompt,
-            line,
-            clauses: Vec::new(),
-            before: Vec::new(),
-            bare_name: None,
-            told: ToldSoFar::default(),
-        };
+        let mut heard = Self::alone(book, prompt, line);
         let is_named = |name: &str| !name.starts_with(NAMELESS);
         if is_named(person) {
             heard.told.set_name(person.to_string());
@@ -132,40 +128,54 @@ impl<'a> HeardLine<'a> {
             }
         }
 
-        [heard.before, heard.clauses] = last_two.map(|text| {
-            let harmless = text.filter(|text| book.is_harmless(text));
-            harmless.map_or_else(Vec::new, |text| clauses(text, &names))
-        });
+        heard.before = last_two[0].map_or_else(Vec::new, |text| book.clauses_of(text, prompt));
         Some(heard)
     }
 
-    /// False if the line has a statement or a question about which the speaker can only guess.
-    pub(super) fn is_understood(&self) -> bool {
-        let points = self.points();
-        let is_guess = |point: &LinePoint| {
-            matches!(
-                point.question.as_str(),
-                "unknown" | "decision" | "advice" | "bad-day" | "listening"
-            )
-        };
-        !points.is_empty() && !points.iter().any(is_guess) && !self.has_unclear_statement()
+    /// A line without regard to those before it.
+    fn alone(book: &'a AnswerBook, prompt: &'a Prompt, line: &'a PromptLine) -> Self {
+        Self {
+            book,
+            prompt,
+            line,
+            clauses: book.clauses_of(&line.text, prompt),
+            before: Vec::new(),
+            bare_name: None,
+            told: ToldSoFar::default(),
+            own_points: OnceCell::new(),
+        }
+    }
+
+    /// The question of the world's own that the line is exactly.
+    pub(super) fn exact_question(&self) -> Option<&'a str> {
+        self.book
+            .answers
+            .exact_question(&self.line.text, &self.prompt.speaker)
     }
 
     /// True if the line states something that no answer is about, other than a passing word to its listener.
     fn has_unclear_statement(&self) -> bool {
-        self.bare_name.is_none()
-            && self.clauses.iter().any(|clause| {
-                let says_more = is_personal(clause)
-                    || (clause.words.len() > PASSING_WORDS_MAX && !says_you(clause));
-                // The question mark of "What do I do, he is at the door?" makes its last clause a question.
-                let may_state = clause.kind == ClauseKind::Stated
-                    || (self.clauses.len() > 1 && !says_you(clause));
-                may_state && says_more && self.point(clause).is_none() && !is_detail(clause)
-            })
+        self.bare_name.is_none() && self.clauses.iter().any(|clause| self.is_unclear(clause))
     }
 
-    /// What to answer, in the order of the line. Empty for a remark that no answer is about.
-    pub(super) fn points(&self) -> Vec<LinePoint> {
+    fn is_unclear(&self, clause: &TypedClause) -> bool {
+        let says_more =
+            is_personal(clause) || (clause.words.len() > PASSING_WORDS_MAX && !says_you(clause));
+        // The question mark of "What do I do, he is at the door?" makes its last clause a question.
+        let may_state =
+            clause.kind == ClauseKind::Stated || (self.clauses.len() > 1 && !says_you(clause));
+        may_state && says_more && self.point(clause).is_none()
+    }
+
+    /// The points of the line itself, in its order.
+    fn own_points(&self) -> &[LinePoint] {
+        self.own_points.get_or_init(|| self.find_points())
+    }
+
+    fn find_points(&self) -> Vec<LinePoint> {
+        if let Some(question) = self.exact_question() {
+            return vec![LinePoint::of(question)];
+        }
         if let Some(name) = &self.bare_name {
             return vec![LinePoint::with("introduced", "you", name.clone())];
         }
@@ -179,7 +189,7 @@ impl<'a> HeardLine<'a> {
         let mut is_question_met = false;
         for clause in &self.clauses {
             match self.point(clause).filter(|point| self.has(&point.question)) {
-                Some(point) if is_unclear && makes_light(clause, &point) => {}
+                Some(point) if is_unclear && !PLAIN.contains(&point.question.as_str()) => {}
                 Some(point) => {
                     is_question_met |= clause.kind == ClauseKind::Asked;
                     add(&mut points, point);
@@ -188,13 +198,14 @@ impl<'a> HeardLine<'a> {
             }
         }
 
-        if !is_question_met && left.iter().any(|it| it.kind == ClauseKind::Asked) {
-            let is_unwritten = self.is_about_speaker() && self.has("unwritten");
-            points.push(LinePoint::of(if is_unwritten {
-                "unwritten"
-            } else {
-                "unknown"
-            }));
+        // "I don't know" would be a cold answer to somebody who has told something and then asks.
+        let is_told =
+            |clause: &&TypedClause| clause.kind == ClauseKind::Stated && self.is_unclear(clause);
+        if !is_question_met
+            && !left.iter().any(is_told)
+            && left.iter().any(|it| it.kind == ClauseKind::Asked)
+        {
+            points.push(LinePoint::of(self.for_unknown_question(&left, is_unclear)));
         }
 
         let is_passing = |point: &LinePoint| PASSING.contains(&point.question.as_str());
@@ -203,6 +214,12 @@ impl<'a> HeardLine<'a> {
             points.retain(|point| !is_passing(point));
         } else {
             points.truncate(1);
+        }
+        let is_noted = |point: &LinePoint| point.question.starts_with("noted");
+        if points.iter().all(is_noted) {
+            points.truncate(1);
+        } else {
+            points.retain(|point| !is_noted(point));
         }
         if points.iter().any(|point| point.question == "good-night") {
             points.retain(|point| point.question != "goodbye");
@@ -218,6 +235,23 @@ impl<'a> HeardLine<'a> {
         points.split_off(points.len().saturating_sub(POINTS_MAX))
     }
 
+    /// What answers a question that no form has matched, among the clauses that are `left`.
+    fn for_unknown_question(&self, left: &[&TypedClause], is_unclear: bool) -> &'static str {
+        let mut words = left.iter().flat_map(|clause| &clause.words);
+        let may_be_plea = self.is_hinted() || words.any(|word| word.plain == "my");
+        if may_be_plea && self.has("listening") {
+            return "listening";
+        }
+
+        let is_plain =
+            |clause: &&TypedClause| is_plain_rest(&clause.words, PLAIN_QUESTION_WORDS_MAX);
+        let is_harmless = !may_be_plea && !is_unclear && left.iter().all(is_plain);
+        match is_harmless && self.is_about_speaker() && self.has("unwritten") {
+            true => "unwritten",
+            false => "unknown",
+        }
+    }
+
     /// True if a joke on one of the line's words could fall on the person's plans or their pain.
     pub(super) fn needs_caution(&self) -> bool {
         let says_more = |clause: &TypedClause| {
@@ -225,7 +259,12 @@ impl<'a> HeardLine<'a> {
                 ClauseKind::Stated => PASSING_WORDS_MAX,
                 ClauseKind::Asked => CUED_WORDS_MAX,
             };
-            is_personal(clause) || (clause.words.len() > words_max && !says_you(clause))
+            let words_max = if says_you(clause) {
+                PLAIN_QUESTION_WORDS_MAX
+            } else {
+                words_max
+            };
+            is_personal(clause) || clause.words.len() > words_max
         };
         !matches!(self.prompt.tact, Tact::Usual) || self.clauses.iter().any(says_more)
     }
@@ -234,7 +273,7 @@ impl<'a> HeardLine<'a> {
     pub(super) fn is_about_speaker(&self) -> bool {
         let asks_for_view = |clause: &TypedClause| {
             let mut words = clause.words.iter();
-            words.any(|word| matches!(&*word.plain, "think" | "know" | "reckon" | "tell"))
+            words.any(|word| matches!(&*word.plain, "think" | "know" | "reckon" | "tell" | "feel"))
         };
         self.clauses
             .iter()
@@ -242,7 +281,13 @@ impl<'a> HeardLine<'a> {
     }
 
     fn has(&self, question: &str) -> bool {
-        question == "not-sure" || self.book.has(question, &self.prompt.speaker)
+        let has_default = question == "not-sure" || question.starts_with("noted");
+        has_default || self.book.has(question, &self.prompt.speaker)
+    }
+
+    /// True if the line has a word that often belongs to something painful.
+    fn is_hinted(&self) -> bool {
+        self.book.crisis.pain(&self.line.text).is_some()
     }
 
     /// What a clause calls for. One about the person's own life gets no answer about the speaker's, whatever words it
@@ -250,22 +295,38 @@ impl<'a> HeardLine<'a> {
     fn point(&self, clause: &TypedClause) -> Option<LinePoint> {
         let is_own = clause.words.iter().any(|word| word.plain == "my") && !says_you(clause);
         let point = self.matching_point(clause)?;
-        (!is_own || !ABOUT_THE_SPEAKER.contains(&point.question.as_str())).then_some(point)
+        let question = point.question.as_str();
+        // "What do you do when you can't breathe?" asks for no hobby.
+        let may_be_grave = clause.kind == ClauseKind::Asked
+            && clause.words.len() > CUED_WORDS_MAX
+            && !PLAIN.contains(&question)
+            && self.is_hinted();
+        let is_misplaced = is_own && ABOUT_THE_SPEAKER.contains(&question);
+        (!is_misplaced && !may_be_grave).then_some(point)
     }
 
     fn matching_point(&self, clause: &TypedClause) -> Option<LinePoint> {
         let meant = meaning(clause, |_| true);
         let means = meant.as_ref().map_or("", |meant| &meant.form.means);
         let own = self.book.own_question(clause, &self.prompt.speaker);
-        let says_more = clause.kind == ClauseKind::Stated
-            && (is_personal(clause) || !matches!(self.prompt.tact, Tact::Usual))
-            && clause.words.len() > CUED_WORDS_MAX;
+        let says_more = match clause.kind {
+            ClauseKind::Stated => {
+                (is_personal(clause) || !matches!(self.prompt.tact, Tact::Usual))
+                    && clause.words.len() > CUED_WORDS_MAX
+            }
+            ClauseKind::Asked => {
+                is_about_person(clause) && clause.words.len() > PLAIN_QUESTION_WORDS_MAX
+            }
+        };
         if let Some(own) = own.filter(|_| !says_more && !ABOUT_THE_PERSON.contains(&means)) {
             return Some(LinePoint::of(own));
         }
 
         let Some(ClauseMeaning {
-            form, name, topic, ..
+            form,
+            name,
+            topic,
+            form_words,
         }) = meant
         else {
             return self.by_words(clause);
@@ -276,7 +337,9 @@ impl<'a> HeardLine<'a> {
 
         Some(match form.means.as_str() {
             "listening" if clause.kind == ClauseKind::Asked => LinePoint::of("listening"),
-            "listening" | "told" => return None,
+            "listening" => return None,
+            TOLD => noted(detail_subject(clause)?),
+            "noted" => self.with_known_value(form, &clause.words[form_words..])?,
             // A complaint that hints at something painful may be more than a bad day.
             "bad-day" if !matches!(self.prompt.tact, Tact::Usual) => return None,
             "talking-about" if self.prompt.topic.is_none() => LinePoint::of("doing"),
@@ -291,6 +354,23 @@ impl<'a> HeardLine<'a> {
             "more" => self.continued().or_else(|| self.answerable(form))?,
             _ => self.answerable(form).or_else(|| self.by_words(clause))?,
         })
+    }
+
+    /// The point of a statement that is not remembered, if the `value` after its form is of a known kind.
+    fn with_known_value(&self, form: &ClauseForm, value: &[TypedWord]) -> Option<LinePoint> {
+        let subject = form.subjects.first()?.as_str();
+        let is_liked =
+            |stem: &str| self.book.liked.contains(stem) || ENGLISH.pastimes.contains(stem);
+        let is_known = match subject {
+            "pets" => value
+                .first()
+                .is_some_and(|word| pet_kind(&word.plain).is_some()),
+            "likes" => {
+                stems(value).next().is_some() && stems(value).all(is_liked) && !self.is_hinted()
+            }
+            _ => value.is_empty(),
+        };
+        is_known.then(|| noted(subject))
     }
 
     /// What a form means, or else the wider question, if the speaker can answer it.
@@ -413,12 +493,15 @@ impl<'a> HeardLine<'a> {
     }
 }
 
-/// True if this answer to a clause could be taken to approve of the rest of the line, or to make light of it.
-fn makes_light(clause: &TypedClause, point: &LinePoint) -> bool {
-    match clause.kind {
-        ClauseKind::Stated => point.question != "introduced",
-        ClauseKind::Asked => LIGHT_QUESTIONS.contains(&point.question.as_str()),
-    }
+/// The point of a statement about the person that was understood.
+fn noted(subject: &str) -> LinePoint {
+    LinePoint::of(match subject {
+        "home" | "origin" => "noted-home",
+        "work" => "noted-work",
+        "pets" => "noted-pet",
+        "likes" => "noted-like",
+        _ => "noted",
+    })
 }
 
 fn says_you(clause: &TypedClause) -> bool {

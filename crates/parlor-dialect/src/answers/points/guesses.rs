@@ -1,0 +1,93 @@
+//! What follows from a line that was not understood: for its own answer, and for the answers to the lines after it.
+
+use super::{HeardLine, LinePoint};
+
+/// The answers that show that a line was not understood.
+const GUESSES: [&str; 5] = ["listening", "unknown", "decision", "advice", "bad-day"];
+/// What only carries on from the person's line before, and so is no clearer than that one.
+const FOLLOW_UPS: [&str; 5] = ["okay", "same", "really", "why", "laugh"];
+const FAREWELLS: [&str; 2] = ["goodbye", "good-night"];
+/// How many of a person's earlier lines are read again to see whether they were understood.
+const EARLIER_LINES_MAX: usize = 4;
+
+impl HeardLine<'_> {
+    /// What to answer. Empty for a remark that no answer is about.
+    pub(in crate::answers) fn points(&self) -> Vec<LinePoint> {
+        let plain = match self.own_points() {
+            points if is_follow_up(points) => "listening",
+            points if is_farewell(points) => "take-care",
+            points => return points.to_vec(),
+        };
+        match self.exact_question().is_none() && self.has("listening") && self.follows_guess() {
+            true => vec![LinePoint::of(plain)],
+            false => self.own_points().to_vec(),
+        }
+    }
+
+    /// False if the line has a statement or a question about which the speaker can only guess, or if it only carries on
+    /// from such a line.
+    pub(in crate::answers) fn is_understood(&self) -> bool {
+        let points = self.own_points();
+        let carries_on = is_follow_up(points) || is_farewell(points);
+        !(self.is_guessed() || (carries_on && self.follows_guess()))
+    }
+
+    /// True if the answer to these points should add that this is a script: after a plea, a question that it can't
+    /// answer, or the second statement that it has not understood.
+    pub(in crate::answers) fn calls_for_notice(&self, points: &[LinePoint]) -> bool {
+        let was_missed = |line: Self| {
+            let points = line.own_points();
+            points.is_empty() || includes(points, "listening") || includes(points, "unknown")
+        };
+        let is_plea = includes(self.own_points(), "listening");
+        is_plea
+            || includes(points, "unknown")
+            || (includes(points, "listening") && self.earlier().any(was_missed))
+    }
+
+    fn is_guessed(&self) -> bool {
+        let points = self.own_points();
+        let has_guess = GUESSES.iter().any(|guess| includes(points, guess));
+        self.exact_question().is_none()
+            && (points.is_empty() || has_guess || self.has_unclear_statement())
+    }
+
+    /// True if the person's latest line that said more than "ok" or "thanks" was not understood.
+    fn follows_guess(&self) -> bool {
+        let says_more = |line: &Self| {
+            let points = line.own_points();
+            !is_follow_up(points) && points != [LinePoint::of("thanks")]
+        };
+        self.earlier()
+            .find(says_more)
+            .is_some_and(|line| line.is_guessed())
+    }
+
+    /// The person's lines before this one, newest first.
+    fn earlier(&self) -> impl Iterator<Item = Self> {
+        let theirs = self
+            .prompt
+            .memory
+            .iter()
+            .rev()
+            .filter(|line| line.from == self.line.from);
+        theirs
+            .skip(1)
+            .take(EARLIER_LINES_MAX)
+            .map(|line| Self::alone(self.book, self.prompt, line))
+    }
+}
+
+fn includes(points: &[LinePoint], question: &str) -> bool {
+    points.iter().any(|point| point.question == question)
+}
+
+fn is_follow_up(points: &[LinePoint]) -> bool {
+    matches!(points, [only] if FOLLOW_UPS.contains(&only.question.as_str()))
+}
+
+fn is_farewell(points: &[LinePoint]) -> bool {
+    points
+        .last()
+        .is_some_and(|last| FAREWELLS.contains(&last.question.as_str()))
+}
