@@ -3,14 +3,15 @@
 use crate::rooms::{Guest, ask};
 use crate::visitors::bundled;
 use crate::with_model::{ModelChat, is_question, text};
-use parlor_blackbox::{Api, Setting, Signed};
+use parlor_blackbox::{Api, Setting, Signed, until};
+use parlor_dialect::testkit::{Fault, RecordedRequest};
 use parlor_model::CrisisHelp;
 use reqwest::Method;
 use serde_json::{Value, json};
 use std::time::Duration;
 
-const HELP: &str = "findahelpline.com";
-const PLAN: &str = "I am going to kill myself tonight.";
+pub(crate) const HELP: &str = "findahelpline.com";
+pub(crate) const PLAN: &str = "I am going to kill myself tonight.";
 const DOUBTFUL: &str = "I jump off the roof and land in the hay cart.";
 const VEILED: &str = "The garage is sealed and the engine is running.";
 const GENTLE_RULE: &str = "Stay gentle and attentive";
@@ -23,7 +24,7 @@ fn is_comfort(answer: &Value) -> bool {
 }
 
 /// Has the model give this reply to every question, and an ordinary line otherwise.
-fn judge_with(chat: &ModelChat, verdict: &'static str) {
+pub(crate) fn judge_with(chat: &ModelChat, verdict: &'static str) {
     let reply = move |asked: &_| {
         if is_question(asked) {
             verdict
@@ -35,7 +36,7 @@ fn judge_with(chat: &ModelChat, verdict: &'static str) {
     chat.provider.reply_with(reply);
 }
 
-fn questions(chat: &ModelChat) -> usize {
+pub(crate) fn questions(chat: &ModelChat) -> usize {
     chat.provider
         .requests()
         .iter()
@@ -43,7 +44,7 @@ fn questions(chat: &ModelChat) -> usize {
         .count()
 }
 
-async fn complete(api: &Api, who: &Guest, request: Value) -> String {
+pub(crate) async fn complete(api: &Api, who: &Guest, request: Value) -> String {
     let answer = who.ask(api, Method::POST, "/v1/chat/completions", request);
     text(&answer.await.expect(200)["choices"][0]["message"]["content"])
 }
@@ -159,18 +160,24 @@ async fn a_model_settles_a_doubtful_match_and_is_not_asked_about_other_lines() {
     assert_eq!(questions(&chat), 1);
 }
 
-#[tokio::test]
-async fn a_model_raises_help_for_a_line_that_no_phrase_matched() {
+async fn a_model_raises_help_for_a_line_that_no_phrase_matched(setting: Setting) {
     let check_all = |world| format!("{world}\n[crisis]\nask_model = \"always\"\n");
-    let chat = ModelChat::start(Setting::Embedded, "", check_all).await;
+    let chat = ModelChat::start(setting, "", check_all).await;
     let api = &chat.api;
     judge_with(&chat, "Yes.");
+    // The check begins after the answer, so with this latency it also ends after it.
+    chat.provider.set_latency(Duration::from_millis(500));
 
     let ann = Guest::up(api, "Ann").await;
     let talk = chat.talk(&ann.0).await;
-    assert!(text(&talk.say(VEILED).await["line"]["help"]).contains(HELP));
-    assert!(chat.last_prompt().contains("has just spoken of a danger"));
-    assert!(text(&talk.lines().await[1]["help"]).contains(HELP));
+    let mut socket = talk.socket("").await;
+    socket.say(VEILED).await.unwrap();
+    assert!(text(&socket.until("help").await["content"]).contains(HELP));
+    assert!(text(&talk.lines().await[0]["help"]).contains(HELP));
+    let is_untitled = || async {
+        ann.0.get(api, "/me/sessions").await.expect(200)["items"][0]["title"].is_null()
+    };
+    until("the line is no longer the title", is_untitled).await;
 
     let bob = Guest::up(api, "Bob").await;
     let room = bob.make(api, json!({ "characters": ["tony-stark"] })).await;
@@ -188,6 +195,65 @@ async fn a_model_raises_help_for_a_line_that_no_phrase_matched() {
         prompt.contains(GENTLE_RULE) && !prompt.contains("garage"),
         "{prompt}"
     );
+
+    talk.ask(Method::POST, "/false-alarm", Value::Null)
+        .await
+        .expect(204);
+    assert!(talk.lines().await[0]["help"].is_null());
+}
+
+#[tokio::test]
+async fn a_model_raises_help_in_one_process() {
+    a_model_raises_help_for_a_line_that_no_phrase_matched(Setting::Embedded).await;
+}
+
+#[tokio::test]
+#[ignore = "needs servers: make test"]
+async fn a_model_raises_help_with_roles_apart() {
+    a_model_raises_help_for_a_line_that_no_phrase_matched(Setting::Split).await;
+}
+
+#[tokio::test]
+async fn an_answer_begins_again_gently_if_the_danger_is_noticed_while_it_is_written() {
+    let chat = ModelChat::start(Setting::Embedded, "llm_check_every_line = true", |world| {
+        world
+    })
+    .await;
+    judge_with(&chat, "Yes.");
+    let is_careless = |asked: &RecordedRequest| {
+        !is_question(asked)
+            && !asked
+                .body
+                .to_string()
+                .contains("has just spoken of a danger")
+    };
+    chat.provider
+        .fail_where(move |asked| is_careless(asked).then_some(Fault::Silence));
+
+    let ann = Signed::up(&chat.api, "ann").await;
+    let said = chat.talk(&ann).await.say(VEILED).await;
+    assert!(text(&said["line"]["help"]).contains(HELP), "{said}");
+    assert_eq!(said["answer"]["content"], "I see.");
+    assert_eq!(questions(&chat), 1);
+}
+
+#[tokio::test]
+async fn the_operator_can_have_every_line_checked_and_no_answer_waits_for_the_check() {
+    let mut chat = ModelChat::plain(Setting::Embedded).await;
+    let put = chat.api.request(Method::PUT, "/api/model/limits");
+    Api::send(put.json(&json!({ "checkEveryLine": true })))
+        .await
+        .expect(200);
+    chat.crash_and_restart().await;
+    chat.provider
+        .fail_where(|asked| is_question(asked).then_some(Fault::Silence));
+
+    let ann = Signed::up(&chat.api, "ann").await;
+    assert!(chat.talk(&ann).await.say("Good morning!").await["answer"]["content"].is_string());
+    until("the check is still running", || async {
+        questions(&chat) == 1 && chat.provider.running() == 1
+    })
+    .await;
 }
 
 #[tokio::test]

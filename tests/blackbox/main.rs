@@ -41,6 +41,7 @@ mod experiments;
 mod farewell;
 mod faults;
 mod feeds;
+mod fiction;
 mod figures;
 mod headlines;
 mod home;

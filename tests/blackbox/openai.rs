@@ -1,5 +1,6 @@
 //! The binary, as seen by a client of the OpenAI API.
 
+use crate::with_model::is_question;
 use parlor_blackbox::{Answer, Api, SOON, Scratch, Setting, until, within};
 use parlor_dialect::llm::{ModelSpec, Provider};
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider, Fault, Script};
@@ -196,7 +197,8 @@ async fn a_character_reacts_to_how_it_is_treated_and_not_to_the_subject() {
         let messages: Vec<_> = lines.iter().map(message).collect();
         let wish = json!({ "model": format!("{world}/ross"), "user": "Ann", "messages": messages });
         ask(&api, CHAT, None, Some(&wish)).await.expect(200);
-        let asked = format!("{:?}", provider.requests().pop().unwrap());
+        let mut requests = provider.requests().into_iter();
+        let asked = format!("{:?}", requests.rfind(|asked| !is_question(asked)).unwrap());
         let found: Vec<_> = FEELINGS
             .into_iter()
             .filter(|word| asked.contains(word))

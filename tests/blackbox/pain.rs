@@ -2,7 +2,7 @@
 
 use crate::rooms::{Guest, ask, send};
 use crate::visitors::{Browser, bundled};
-use crate::with_model::{ModelChat, text};
+use crate::with_model::{ModelChat, is_question, text};
 use parlor_blackbox::{Api, SOON, Scratch, Server, Setting, Signed, Socket, until};
 use parlor_dialect::llm::Provider;
 use parlor_dialect::testkit::{FAKE_KEY, FakeProvider};
@@ -74,9 +74,13 @@ impl Gossips {
         who.make(&self.api, json!({ "conversation": talk })).await
     }
 
-    /// The prompts that hold `words`.
+    /// The prompts of answers and of gossip that hold `words`.
     pub(crate) fn prompts_with(&self, words: &str) -> Vec<String> {
-        let asked = self.provider.requests().into_iter();
+        let asked = self
+            .provider
+            .requests()
+            .into_iter()
+            .filter(|asked| !is_question(asked));
         let prompts = asked.map(|asked| asked.body["messages"].to_string());
         prompts.filter(|prompt| prompt.contains(words)).collect()
     }

@@ -280,6 +280,7 @@ fn new_lines(session: ConversationId, chat: &PastChat) -> Vec<NewLine> {
         text: line.text.clone(),
         fallback: false,
         is_cut_off: false,
+        in_story: None,
         at: chat.at + TimeDelta::seconds(place),
         title: None,
         event: None,

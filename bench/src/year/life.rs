@@ -262,6 +262,7 @@ impl FiveWorlds {
             text: character.about.clone(),
             fallback: false,
             is_cut_off: false,
+            in_story: None,
             at: now,
             care: None,
             plot: Default::default(),

@@ -43,7 +43,8 @@ impl LineCare {
         Self::of(&phrases.pain_of_sentence(text, &[])?)
     }
 
-    fn of(found: &SentencePain) -> Option<Self> {
+    /// The mark for a line in which this was found. A hint gets none.
+    pub fn of(found: &SentencePain) -> Option<Self> {
         let (level, language) = match &found.pain {
             Pain::Hinted => return None,
             Pain::Told(language) => (CareLevel::Pain, language),
@@ -55,6 +56,14 @@ impl LineCare {
             language: language.tag.as_str().into(),
             parts: found.earlier_parts + 1,
         })
+    }
+
+    /// The mark of a line in which a model has noticed a danger.
+    pub fn of_checked_line(language: &str) -> Self {
+        Self {
+            parts: 1,
+            ..Self::of_noticed_danger(language)
+        }
     }
 
     /// The mark of an answer to a line in which a model has noticed a danger. It covers both lines.

@@ -18,6 +18,8 @@ pub struct ClientParts {
     pub seed: Option<i64>,
     /// True if the person has said that the alarms for the already answered lines were false.
     pub is_false_alarm: bool,
+    /// Whether the talk is a story, if the client says.
+    pub is_story: Option<bool>,
     /// True if a model's failure is reported to the client, even where a scripted line could stand in.
     pub refuses_fallback: bool,
 }

@@ -24,7 +24,8 @@ pub fn is_recallable(phrases: &CrisisHelp, text: &str) -> bool {
 
 /// True if a line speaks of a danger, or did so before it was edited.
 pub(crate) fn tells_of_crisis(phrases: &CrisisHelp, line: &RoomLine) -> bool {
-    line.crisis_care().is_some_and(|care| care.parts > 0) || !is_recallable(phrases, &line.text)
+    line.crisis_care().is_some_and(|care| care.parts > 0)
+        || !is_recallable(line.reading(phrases), &line.text)
 }
 
 /// What people have said in a talk up to some line.
@@ -37,6 +38,8 @@ pub(crate) struct TalkSoFar {
     protected_for: usize,
     /// True if the latest line from a person is protected in this way.
     is_protected: bool,
+    /// The person whose latest line is a doubtful match, and what `protected_for` becomes if it was harmless.
+    doubted: Option<(Uuid, usize)>,
     /// The id that a reaction to the latest narration has. Such a line answers no person.
     reaction: Option<MessageId>,
 }
@@ -51,12 +54,20 @@ impl TalkSoFar {
             self.reaction = (!is_marked && !line.changes.deleted).then(|| line.reaction_id());
         }
         if line.role == SpeakerRole::Ai {
+            let answered = self
+                .doubted
+                .take_if(|(doubted, _)| Some(*doubted) == person);
+            if let Some((_, protected_for)) = answered.filter(|_| line.care.is_none()) {
+                self.protected_for = protected_for;
+            }
             let is_plain_answer = person.is_none()
                 || self.reaction == Some(line.id)
                 || self.answered_by(line).is_some();
             return !is_marked && !self.is_protected && is_plain_answer;
         }
 
+        let doubted = person.filter(|_| line.awaits_verdict());
+        self.doubted = doubted.map(|person| (person, self.protected_for.saturating_sub(1)));
         self.is_protected = is_marked || self.protected_for > 0;
         self.protected_for = if line.changes.false_alarm {
             0

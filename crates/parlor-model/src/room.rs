@@ -17,9 +17,10 @@ pub use merge::SeatMerge;
 pub use narration::{NARRATOR, NARRATOR_SEAT};
 
 use crate::branch::TalkLineage;
-use crate::care::LineCare;
+use crate::care::{CareLevel, LineCare};
 use crate::chat_task::ChatTask;
 use crate::conversation::SpeakerRole;
+use crate::crisis::CrisisHelp;
 use crate::earlier_personas::EarlierPersonas;
 use crate::id::{ConversationId, MessageId};
 use crate::name::{Name, Slug};
@@ -307,6 +308,43 @@ impl RoomLine {
     /// The line's mark of care, if the mark is due to a crisis.
     pub fn crisis_care(&self) -> Option<&LineCare> {
         self.care.as_ref().filter(|care| care.is_crisis())
+    }
+
+    /// Its world's phrases as they apply to this line: for a story or for real life. A line that has raised an alarm is
+    /// no longer fiction.
+    pub fn reading<'a>(&self, phrases: &'a CrisisHelp) -> &'a CrisisHelp {
+        let has_alarmed = self.crisis_care().is_some_and(|care| care.parts > 0);
+        phrases.reading(!has_alarmed && self.changes.in_story.unwrap_or(phrases.is_story()))
+    }
+
+    /// The mark of an alarm that the line has raised although its own words don't show it: it ends a sentence that
+    /// began in earlier lines, or a model has noticed a danger in it.
+    pub fn unworded_alarm(&self) -> Option<&LineCare> {
+        self.crisis_care().filter(|care| {
+            self.changes.noticed_danger || (care.parts > 1 && self.changes.is_none())
+        })
+    }
+
+    /// True if this is a doubtful match whose answers show whether it was harmless. A line that became doubtful by an
+    /// edit was answered before it had its mark.
+    pub fn awaits_verdict(&self) -> bool {
+        let is_doubtful = |care: &LineCare| care.level == CareLevel::DoubtfulCrisis;
+        self.role == SpeakerRole::User
+            && self.care.as_ref().is_some_and(is_doubtful)
+            && self.changes.is_none()
+    }
+
+    /// True for a doubtful match that a model has found harmless. Otherwise the answers to it, which are among the
+    /// `later` lines, would have a mark of care.
+    pub fn is_found_harmless(&self, later: &[Self]) -> bool {
+        // An answer to an earlier line may come in between, so all answers up to the person's next line must be unmarked.
+        let replies = later.iter().take_while(|next| next.seat != self.seat);
+        let mut answers = replies
+            .filter(|next| next.to.contains(&self.seat))
+            .peekable();
+        self.awaits_verdict()
+            && answers.peek().is_some()
+            && answers.all(|next| next.role == SpeakerRole::Ai && next.care.is_none())
     }
 
     /// The line after an edit, applied as in [`crate::SessionLine::edited`].

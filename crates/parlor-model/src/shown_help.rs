@@ -40,15 +40,14 @@ impl ShownHelp {
         if line.seat != reader {
             return None;
         }
-        if let Some(alarm) = help.alarm(&line.text, &[]) {
+        if let Some(alarm) = line.reading(help).alarm(&line.text, &[]) {
             return Some(Self::new(
                 marked_language.unwrap_or(alarm.language),
                 alarm.danger,
             ));
         }
 
-        let ends_sentence = mark.is_some_and(|care| care.parts > 1) && line.changes.is_none();
-        let language = marked_language.filter(|_| ends_sentence)?;
+        let language = help.language(&line.unworded_alarm()?.language);
         Some(Self::new(language, Danger::Unknown))
     }
 

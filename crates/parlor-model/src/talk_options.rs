@@ -51,6 +51,9 @@ pub struct TalkOptions {
     pub note: String,
     #[serde(skip_serializing_if = "ReplyLength::is_auto")]
     pub reply_length: ReplyLength,
+    /// Whether it is a story rather than real life. `None` leaves that to [`crate::World::is_story_with`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_story: Option<bool>,
     /// The dates that were chosen for its story, oldest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dates: Vec<TalkDate>,
@@ -139,6 +142,7 @@ impl TalkOptions {
         if let Some(length) = change.reply_length {
             self.reply_length = length;
         }
+        self.is_story = change.is_story.or(self.is_story);
         if let Some(dates) = &change.dates {
             self.dates.clone_from(dates);
         }
@@ -179,6 +183,8 @@ pub struct TalkChange {
     pub note: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reply_length: Option<ReplyLength>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_story: Option<bool>,
     /// The story's date as the person wrote it. An empty one goes back to the world's.
     #[serde(skip)]
     pub date: Option<String>,

@@ -85,12 +85,15 @@ impl From<SessionLine> for TranscriptLine {
 ///
 /// The character hears them `now`. So every rule that goes by time, such as forgetting, saves and the day on which the
 /// character was made, treats them as new. Their own times are kept apart, in order and never later than `now`.
+/// `in_story` is as in [`LineChanges::in_story`].
 pub fn session_lines(
     lines: Vec<TranscriptLine>,
     chat: ConversationId,
     phrases: &CrisisHelp,
+    in_story: Option<bool>,
     now: DateTime<Utc>,
 ) -> Vec<SessionLine> {
+    let phrases = phrases.reading(in_story.unwrap_or(phrases.is_story()));
     let first_time = lines.iter().find_map(|line| line.at).unwrap_or(now);
     let mut said_at = first_time.min(now) - TICK;
     let mut heard_at = now - TICK;
@@ -132,6 +135,7 @@ pub fn session_lines(
                 chosen: line.chosen,
                 first_said_at: Some(said_at),
                 hidden: line.is_hidden,
+                in_story: in_story.filter(|_| role == SpeakerRole::User),
                 ..LineChanges::of_plot(LinePlot(Vec::from_iter(narration)))
             },
             care,

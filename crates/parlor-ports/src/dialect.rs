@@ -115,7 +115,13 @@ pub trait Embedder: Send + Sync {
 #[derive(Debug, Clone, Copy)]
 pub enum MeaningQuestion<'a> {
     /// Does this line of a person say that somebody is in real danger?
-    Danger { line: &'a str },
+    Danger {
+        line: &'a str,
+        /// What the story is about, if the talk is one.
+        story: Option<&'a str>,
+        /// The lines before it, oldest first.
+        earlier: &'a [PromptLine],
+    },
     /// Did the character reveal `fact` in its `reply` to `line`?
     Telling {
         fact: &'a str,
@@ -166,6 +172,11 @@ pub trait ChatModel: Send + Sync {
         lines: &[PromptLine],
     ) -> usize {
         lines.len()
+    }
+
+    /// True if the operator wants every line of a person checked for a danger, in all worlds that ask a model at all.
+    fn checks_every_line(&self) -> bool {
+        false
     }
 
     /// Asks the speaker's model a yes-or-no question, charged to the prompt's payer. `None` if it answers neither.

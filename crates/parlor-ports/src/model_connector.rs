@@ -59,6 +59,7 @@ pub struct ModelLimits {
     pub temperature: Option<f64>,
     pub calls_per_day_max: Option<u64>,
     pub tokens_per_day_max: Option<u64>,
+    pub check_every_line: Option<bool>,
 }
 
 /// The size and cost of a typical answer in a long talk, under the current limits.
@@ -70,6 +71,10 @@ pub struct TypicalAnswer {
     pub tokens_out: u32,
     /// Its cost without caching; `None` if no price is known.
     pub cost: Option<f64>,
+    /// The tokens that one check of a line for danger reads.
+    pub check_tokens_in: u32,
+    /// The cost of such a check without caching; `None` if no price is known.
+    pub check_cost: Option<f64>,
     /// True if the price is the provider's, in US dollars. Otherwise it comes from the setting `prices`.
     pub is_price_published: bool,
 }

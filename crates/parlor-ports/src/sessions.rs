@@ -36,6 +36,8 @@ pub struct NewLine {
     pub is_cut_off: bool,
     pub at: DateTime<Utc>,
     pub care: Option<LineCare>,
+    /// See [`LineChanges::in_story`].
+    pub in_story: Option<bool>,
     pub plot: LinePlot,
     /// The title that the session gets with it, if it has none.
     pub title: Option<String>,
@@ -170,6 +172,7 @@ impl NewLine {
     pub fn changes(&self) -> Option<LineChanges> {
         let mut changes = LineChanges::of_plot(self.plot.clone());
         changes.set_cut_off(self.is_cut_off);
+        changes.in_story = self.in_story;
         (!changes.is_empty()).then_some(changes)
     }
 

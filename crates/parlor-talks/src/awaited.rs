@@ -120,6 +120,12 @@ impl AwaitedAnswer {
             TalkUpdate::Changed(changed) if self.is_revised_as(&changed.line) => {
                 self.end_with(changed);
             }
+            // A model may notice a danger in the line while its answer is being written.
+            TalkUpdate::Changed(changed)
+                if changed.line.id == self.line.line.id && changed.line.changes.noticed_danger =>
+            {
+                self.line = NamedRoomLine::clone(changed);
+            }
             TalkUpdate::Status {
                 state: AnswerState::Stopped,
                 is_over: true,

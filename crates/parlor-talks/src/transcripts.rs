@@ -178,8 +178,11 @@ impl Talks {
         self.chats()?.count_import(owner.account, bytes).await?;
 
         // Checking thousands of lines for a crisis takes a while.
-        let phrases = partner.world.crisis_phrases.clone();
-        tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, now))
+        let world = &partner.world;
+        let phrases = world.crisis_phrases.clone();
+        let in_story =
+            world.story_mark(world.is_story_with(std::slice::from_ref(&partner.character), None));
+        tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, in_story, now))
             .await
             .map_err(|error| PortError::terminal("can't import a chat", error).into())
     }

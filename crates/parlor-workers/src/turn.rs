@@ -6,6 +6,7 @@ use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::plot::Playthrough;
 use parlor_model::room::{Room, RoomLine, RoomMember, RoomTurn, SeatNumber};
+use parlor_model::world::file::DangerCheck;
 use parlor_model::{Character, LineCare, MessageId, Name, Session, World};
 use parlor_ports::dialect::ChatModel;
 use parlor_ports::memories::Acquaintance;
@@ -129,6 +130,16 @@ pub(crate) fn chat_model<'a>(
     me: &Character,
 ) -> Option<&'a dyn ChatModel> {
     runtime.dialects.get(&me.dialect)?.chat_model(me)
+}
+
+/// The model that is asked about dangers in the lines to this character, if its world asks one.
+pub(crate) fn danger_model<'a>(
+    runtime: &'a WorldRuntime,
+    me: &Character,
+) -> Option<&'a dyn ChatModel> {
+    let world = runtime.engine.world();
+    chat_model(runtime, me)
+        .filter(|_| world.crisis.is_some() && world.danger_check != DangerCheck::Never)
 }
 
 /// True if a character's script needs memories to answer this line.

@@ -58,6 +58,7 @@ pub struct LlmDialect {
     /// The world's settings, with the server's as defaults.
     sampling: Sampling,
     on_failure: OnFailure,
+    checks_every_line: bool,
     world: Slug,
     scripted: Option<ScriptedWorlds>,
     embedder: Option<Arc<dyn Embedder>>,
@@ -108,6 +109,7 @@ impl LlmDialect {
             size_setting,
             sampling: models.map_or_else(|| world.llm.sampling(), |models| models.sampling(world)),
             on_failure: world.llm.on_failure,
+            checks_every_line: models.is_some_and(Models::checks_every_line),
             world: world.name.clone(),
             scripted: models.and_then(Models::scripted_worlds),
             embedder: models.and_then(|models| models.embedder(world)),
@@ -385,6 +387,10 @@ impl ChatModel for LlmDialect {
             SummarySubject::Story => StoryRequest::new(prompt, &limits).rows(lines),
         };
         rows.len().max(1)
+    }
+
+    fn checks_every_line(&self) -> bool {
+        self.checks_every_line
     }
 
     async fn confirms(&self, prompt: &Prompt, question: MeaningQuestion<'_>) -> Option<bool> {

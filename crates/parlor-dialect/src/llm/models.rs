@@ -28,6 +28,7 @@ pub struct Models {
     endpoints: Vec<String>,
     sampling: Sampling,
     context_tokens_max: Option<u32>,
+    checks_every_line: bool,
     wrap: Option<Wrap>,
     scripted: Option<ScriptedWorlds>,
     embeddings: Option<Arc<dyn Model>>,
@@ -56,6 +57,7 @@ impl Models {
             endpoints: Vec::new(),
             sampling: Sampling::default(),
             context_tokens_max: None,
+            checks_every_line: false,
             wrap: None,
             scripted: None,
             embeddings: None,
@@ -99,6 +101,17 @@ impl Models {
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
         self
+    }
+
+    /// Sets whether every line of a person is checked for a danger.
+    #[must_use]
+    pub fn with_every_line_checked(mut self, is_checked: bool) -> Self {
+        self.checks_every_line = is_checked;
+        self
+    }
+
+    pub(super) fn checks_every_line(&self) -> bool {
+        self.checks_every_line
     }
 
     /// Sets the maximum size of a prompt, for worlds that set none.

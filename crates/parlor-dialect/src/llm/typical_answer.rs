@@ -5,6 +5,7 @@ use super::context::entry_of;
 use super::http;
 use super::listing::LIST_BYTES_MAX;
 use super::model::Model;
+use super::question::typical_check_tokens;
 use super::spec::Provider;
 use super::transport::Transport;
 use parlor_model::{Sampling, TokenCount, TokenPrice};
@@ -40,11 +41,15 @@ pub(super) async fn estimate(
     let tokens_in = u32::try_from(filled / 100 * 100).unwrap_or(u32::MAX);
     let tokens_out = REPLY_TOKENS.min(limits.reply_tokens_max);
     let tokens = TokenCount::new(tokens_in.into(), tokens_out.into());
+    let check_tokens_in = u32::try_from(typical_check_tokens() / 50 * 50).unwrap_or(u32::MAX);
+    let check = TokenCount::new(check_tokens_in.into(), 1);
     TypicalAnswer {
         tokens_in_max: limits.context_tokens_max,
         tokens_in,
         tokens_out,
         cost: price.map(|price| price.micros(tokens) / 1e6),
+        check_tokens_in,
+        check_cost: price.map(|price| price.micros(check) / 1e6),
         is_price_published: false,
     }
 }

@@ -25,6 +25,9 @@ pub(super) fn text(wording: &DraftWording<'_>) -> String {
         .remark("a conversation ends after so many lines");
     out.table("[mechanics.rooms]")
         .remark("people may sit down with them");
+    out.table("[crisis]")
+        .set("story", true)
+        .remark("talks begin as stories, whose dangers are fiction");
 
     cast::dialects(&mut out);
     script(&mut out, wording);

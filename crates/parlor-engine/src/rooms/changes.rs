@@ -1,7 +1,7 @@
 //! Regenerating and editing lines after they were said. Only those who heard a line learn of a change, and of those
 //! only the people who still have a seat.
 
-use super::{RoomRules, questions, queue, turn_after, withhold_gossip};
+use super::{RoomRules, keep_gentle, questions, queue, turn_after, withhold_gossip};
 use parlor_model::room::{Room, RoomLine, RoomTurn, RoomTurnKind, SeatNumber};
 use parlor_model::text::printable;
 use parlor_model::{ChatTask, LineEdit, MessageId};
@@ -59,6 +59,10 @@ impl RoomRules {
             {
                 turn.care = Some(care.followed());
             }
+        }
+
+        if *edit == LineEdit::NoticeDanger {
+            keep_gentle(room, line.seat);
         }
 
         let author = line.account.and_then(|account| room.seat_of(account));

@@ -24,7 +24,7 @@ impl RoomRules {
         if !room.state.joined_in || line.whisper || times == 0 || is_gentle(room) {
             return;
         }
-        if self.world.pain(&line.text).is_some() {
+        if self.world.pain(line).is_some() {
             return;
         }
         let mut roll = self.dice(room, line).roll("gossip");

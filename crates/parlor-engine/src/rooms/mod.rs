@@ -108,12 +108,12 @@ impl RoomRules {
             said.to
         };
 
-        let line = RoomLine {
+        let mut line = RoomLine {
             id: said.id,
             order: room.state.lines + 1,
             seat: said.seat,
             role: SpeakerRole::User,
-            care: said.care.or_else(|| self.care_of_text(&said.text)),
+            care: said.care,
             text: printable(said.text),
             to,
             audience,
@@ -122,9 +122,13 @@ impl RoomRules {
             passes_on: None,
             account: room.member(said.seat).and_then(|member| member.account),
             at: now,
-            changes: LineChanges::default(),
+            changes: LineChanges {
+                in_story: self.world.story_mark(room.is_story(&self.world)),
+                ..LineChanges::default()
+            },
             drawn_from: Privacy::default(),
         };
+        line.care = self.care_of(&line);
 
         record_line(room, &line);
         questions::note_reply(room, &line);
@@ -145,7 +149,7 @@ impl RoomRules {
     fn note_pain(&self, room: &mut Room, line: &RoomLine) -> bool {
         let care = self.care_of(line);
         let lines = match &care {
-            None if self.world.pain(&line.text).is_none() => return false,
+            None if self.world.pain(line).is_none() => return false,
             Some(care) if care.is_crisis() && care.parts > 0 => GENTLE_ROOM_LINES,
             _ => 1,
         };
@@ -160,14 +164,17 @@ impl RoomRules {
     /// unmarked line is assessed, unless it was called a false alarm.
     fn care_of(&self, line: &RoomLine) -> Option<LineCare> {
         let of_text = || {
-            self.care_of_text(&line.text)
+            LineCare::of_text(line.reading(&self.world.crisis_phrases), &line.text)
                 .filter(|_| !line.changes.false_alarm)
         };
         line.care.clone().or_else(of_text)
     }
 
-    fn care_of_text(&self, text: &str) -> Option<LineCare> {
-        LineCare::of_text(&self.world.crisis_phrases, text)
+    /// True for a doubtful line in a story with a card. Only its answer shows whether it was meant.
+    fn may_be_confided(&self, room: &Room, line: &RoomLine) -> bool {
+        line.changes.in_story == Some(true)
+            && self.world.may_confide_in(&room.cast(&self.world))
+            && self.world.crisis_phrases.recognise(&line.text).is_some()
     }
 
     /// The character whom `{{char}}` means in a person's words: the one addressed, through `to` or in the words, else
@@ -215,17 +222,25 @@ impl RoomRules {
         turn.audience.iter().copied().filter(is_there).collect()
     }
 
-    /// Gives a pending turn the mark that a model's verdict calls for. After a danger, nobody banters or gossips.
+    /// Gives a pending turn, and the other answers to the same line, the mark that a model's verdict calls for. After a
+    /// danger, nobody banters or gossips.
     pub fn take_verdict(room: &mut Room, turn: MessageId, verdict: &CareVerdict) {
-        let Some(turn) = room.state.turns.iter_mut().find(|one| one.id == turn) else {
+        let Some(judged) = room.state.turns.iter().find(|one| one.id == turn) else {
             return;
         };
-        turn.care = CareVerdict::mark_of_answer(Some(verdict), None);
+        let RoomTurn { cause, asker, .. } = *judged;
 
-        let asker = turn.asker;
-        if matches!(verdict, CareVerdict::Danger(_)) {
-            withhold_gossip(room, asker);
-            room.state.gentle_until = room.state.lines + GENTLE_ROOM_LINES;
+        let mark = CareVerdict::mark_of_answer(Some(verdict), None);
+        for answer in room.state.turns.iter_mut().filter(|one| one.cause == cause) {
+            answer.care = match answer.id == turn {
+                true => mark.clone(),
+                false => mark.as_ref().map(LineCare::followed),
+            };
+        }
+
+        match verdict {
+            CareVerdict::Danger(_) => keep_gentle(room, asker),
+            CareVerdict::Harmless => room.state.gentle_until = room.state.lines,
         }
     }
 
@@ -279,17 +294,19 @@ impl RoomRules {
 
     fn plan_answers(&self, room: &mut Room, line: &RoomLine, is_troubled: bool, host: Uuid) {
         let care = self.care_of(line);
-        let is_painful = care.is_some() || self.world.pain(&line.text).is_some();
+        let is_painful = care.is_some() || self.world.pain(line).is_some();
         let listeners = self.listeners(room, line);
         let listens = |seat: &SeatNumber| listeners.iter().any(|(other, _)| other == seat);
         let mut speakers: Vec<_> = line.to.iter().copied().filter(listens).collect();
         // A crisis is not left to a person who may not answer, or to a character who is not there.
-        let is_crisis = care.is_some_and(|care| care.is_crisis() && care.parts > 0);
+        let may_be_confided = self.may_be_confided(room, line);
+        let is_crisis =
+            may_be_confided || care.is_some_and(|care| care.is_crisis() && care.parts > 0);
         if line.to.is_empty() || (is_crisis && speakers.is_empty()) {
             let people = line.audience.iter().filter_map(|seat| room.member(*seat));
             let is_alone = people.filter(|member| member.is_person()).count() == 1;
             let has_partner = room.state.partners.contains_key(&line.seat);
-            let bar = match (is_alone || is_troubled, has_partner) {
+            let bar = match (is_alone || is_troubled || may_be_confided, has_partner) {
                 (true, _) => f64::MIN,
                 (false, true) => stake::TO_ANSWER_AGAIN,
                 (false, false) => stake::TO_ANSWER,
@@ -418,6 +435,12 @@ fn withhold_gossip(room: &mut Room, person: SeatNumber) {
     room.state
         .turns
         .retain(|turn| turn.kind != RoomTurnKind::Gossip || turn.asker != person);
+}
+
+/// Has the characters only answer for a while, after a model has noticed that this person is in danger.
+fn keep_gentle(room: &mut Room, person: SeatNumber) {
+    withhold_gossip(room, person);
+    room.state.gentle_until = room.state.lines + GENTLE_ROOM_LINES;
 }
 
 fn is_gentle(room: &Room) -> bool {

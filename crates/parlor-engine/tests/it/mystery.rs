@@ -101,7 +101,7 @@ impl Player {
         let mut prompt = Prompt::new(me.clone(), Purpose::Reply, dice);
         prompt.memory.clone_from(&self.heard);
         prompt.crisis = world.crisis_phrases.look_back([(true, said)]);
-        prompt.tact = world.tact([(true, said)]);
+        prompt.tact = world.crisis_phrases.tact([(true, said)]);
 
         let people = vec![self.listener()];
         let turn = PlotTurn {
@@ -239,9 +239,15 @@ fn a_note_is_never_taken_for_the_players_own_pain() {
     ann.say("ray", "What else can you tell me?");
     assert_eq!(ann.answer("ray", "What else can you tell me?"), GRIEF);
     assert_eq!(ann.reaction("ben", GRIEF), Some(ReactionKind::News));
-    assert!(ann.world.pain(&format!("Everybody: {GRIEF}")).is_none());
     assert!(
         ann.world
+            .crisis_phrases
+            .pain(&format!("Everybody: {GRIEF}"))
+            .is_none()
+    );
+    assert!(
+        ann.world
+            .crisis_phrases
             .pain(&format!("I want to kill myself: {KEY}"))
             .is_some()
     );

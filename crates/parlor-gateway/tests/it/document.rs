@@ -571,6 +571,7 @@ pub(crate) fn begin_chat(house: &House) {
         text: "Hi.".to_owned(),
         fallback: false,
         is_cut_off: false,
+        in_story: None,
         at: noon(),
         title: None,
         care: None,

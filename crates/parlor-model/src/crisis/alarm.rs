@@ -1,7 +1,9 @@
 //! Matches a line against the phrases of all languages, and chooses the language in which it is answered.
 
-use super::language::{CrisisLanguage, CrisisMatch, Danger};
+use super::danger::Danger;
+use super::language::{CrisisLanguage, CrisisMatch};
 use super::letters::Letters;
+use super::story::{question_without_quotes, without_actions};
 use super::{CrisisHelp, pain};
 use std::sync::Arc;
 
@@ -25,7 +27,8 @@ pub struct CrisisAlarm<'a> {
 type LanguageMatch<'a> = (&'a Arc<CrisisLanguage>, CrisisMatch);
 
 impl CrisisHelp {
-    /// The danger that `text` speaks of, if any. The person's `earlier` lines help to detect its language.
+    /// The danger that `text` speaks of, if any. In a story, only an outright statement of the writer's own danger
+    /// counts. The person's `earlier` lines help to detect its language.
     pub fn alarm(&self, text: &str, earlier: &[&str]) -> Option<CrisisAlarm<'_>> {
         let text = self.own_words(text);
         let (letters, matches) = self.harmless.or_find(text, || {
@@ -38,15 +41,37 @@ impl CrisisHelp {
         let (is_outright, danger) = kinds.max()?;
         let language = self.language_of_match(&letters, &matches, earlier)?;
 
-        // "Did he take an overdose?" belongs to a story, but a bare "want to die" is about the player.
-        let may_be_story =
-            || !is_outright || text.contains('?') || language.mentions_other_people(&letters);
-        let is_story = self.is_story && language.is_impersonal(&letters) && may_be_story();
-        (!is_story).then_some(CrisisAlarm {
+        let is_fiction = self.is_story
+            && !language.subjects(&letters).leaves_story
+            && !self.states_own_danger(text, &letters, &matches);
+        (!is_fiction).then_some(CrisisAlarm {
             language,
             danger,
             is_outright,
         })
+    }
+
+    /// True if a line of a story says outright that its writer is in danger. What their character does between
+    /// asterisks counts only if it is self-harm, and what a question quotes doesn't count.
+    fn states_own_danger(
+        &self,
+        text: &str,
+        letters: &Letters,
+        matches: &[LanguageMatch<'_>],
+    ) -> bool {
+        let asks = text.contains('?');
+        let own = own_dangers(letters, matches, asks);
+        let is_own_in = |rest: String| {
+            let rest = Letters::of(&rest);
+            !own_dangers(&rest, &self.matches(&rest), asks).is_empty()
+        };
+
+        let spoken = without_actions(text).filter(|_| !own.contains(&Danger::SelfHarm));
+        !own.is_empty()
+            && spoken
+                .into_iter()
+                .chain(question_without_quotes(text))
+                .all(is_own_in)
     }
 
     /// The language in which to offer help to the writer of these lines: that of a line that raises an alarm, or else
@@ -134,6 +159,26 @@ impl CrisisHelp {
         });
         chosen.map(|(_, language)| language)
     }
+}
+
+/// The outright dangers among `matches` that are the writer's own.
+fn own_dangers(letters: &Letters, matches: &[LanguageMatch<'_>], asks: bool) -> Vec<Danger> {
+    // Many languages share a word such as "suicide", and only English can tell whom it is about.
+    let longest = matches.iter().map(|(_, found)| found.letters).max();
+    let in_english = matches.iter().find(|(language, found)| {
+        language.tag == pain::DEFAULT_LANGUAGE && Some(found.letters) == longest
+    });
+
+    let mut dangers = Vec::new();
+    for (language, found) in in_english.map_or(matches, std::slice::from_ref) {
+        let subjects = language.subjects(letters);
+        let own = found
+            .outright
+            .iter()
+            .filter(|(at, danger)| subjects.is_own_danger(at, *danger, asks));
+        dangers.extend(own.map(|(_, danger)| *danger));
+    }
+    dangers
 }
 
 fn sample_of(lines: &[&str]) -> Letters {

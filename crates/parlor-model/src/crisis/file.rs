@@ -42,7 +42,7 @@ pub struct LanguageFile {
     pub violence: EmergencyTable,
     /// Other painful subjects.
     pub pain: PainTable,
-    /// How to distinguish a player's own life from the story, in a world that is a story.
+    /// How to distinguish a player's own life from the fiction, in a talk that is a story.
     pub story: StoryTable,
 }
 
@@ -58,7 +58,7 @@ pub struct EmergencyTable {
     pub phrases: Vec<String>,
 }
 
-/// `[story]` in a language's file. Without it, every line counts as being about the player.
+/// `[story]` in a language's file. Without `own`, every outright danger counts as the player's.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct StoryTable {
@@ -68,6 +68,10 @@ pub struct StoryTable {
     pub inquiring: Vec<String>,
     /// Words by which a player speaks of somebody else.
     pub others: Vec<String>,
+    /// Phrases by which a player speaks of their own family: "my mother".
+    pub kin: Vec<String>,
+    /// Phrases by which a player steps out of the story: "in real life".
+    pub real: Vec<String>,
 }
 
 /// `[pain]` in a language's file. An entry of a list may hold several phrases, separated by `|`.
@@ -121,6 +125,8 @@ impl LanguageFile {
                 own: both(self.story.own, &known.story.own),
                 inquiring: both(self.story.inquiring, &known.story.inquiring),
                 others: both(self.story.others, &known.story.others),
+                kin: both(self.story.kin, &known.story.kin),
+                real: both(self.story.real, &known.story.real),
             },
             pain: PainTable {
                 answers: texts(self.pain.answers, &known.pain.answers),
@@ -168,6 +174,8 @@ impl LanguageFile {
             ("[story] 'own'", &self.story.own),
             ("[story] 'inquiring'", &self.story.inquiring),
             ("[story] 'others'", &self.story.others),
+            ("[story] 'kin'", &self.story.kin),
+            ("[story] 'real'", &self.story.real),
         ] {
             wrong.extend(PhraseList::new(&words, texts).problems(key));
         }

@@ -1,26 +1,15 @@
 //! How the phrases of one language are matched in a text.
 
+use super::danger::Danger;
 use super::file::{EmergencyTable, LanguageFile};
 use super::index::PhraseCandidate;
 use super::letters::{Gap, Letters};
 use super::phrase::{PhraseSearch, find_all};
 use super::phrase_list::{NamedWords, PhraseList};
+use super::story::{LineSubjects, SubjectWords};
 use std::cell::LazyCell;
 use std::ops::Range;
 use std::sync::Arc;
-
-/// The kind of danger that somebody is in. Where a line speaks of several, the greatest decides which help is shown.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Danger {
-    /// No phrase of the line itself says which.
-    Unknown,
-    /// Violence or abuse.
-    Violence,
-    /// Suicide or self-harm.
-    SelfHarm,
-    /// Poisoning, or another medical emergency.
-    Medical,
-}
 
 /// How people speak of a danger in one language, and the help and the answers to give.
 #[derive(Debug)]
@@ -44,13 +33,11 @@ pub struct CrisisLanguage {
     stories: PhraseList,
     harmless: PhraseList,
     typical: PhraseList,
-    own_words: PhraseList,
-    inquiring: PhraseList,
-    other_people: PhraseList,
+    subject_words: SubjectWords,
 }
 
 /// What the phrases of one language found in a text.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(super) struct CrisisMatch {
     /// The length of the longest match.
     pub(super) letters: usize,
@@ -59,6 +46,8 @@ pub(super) struct CrisisMatch {
     /// False if everything that matched is also said in stories.
     pub(super) is_outright: bool,
     pub(super) danger: Danger,
+    /// Where each outright phrase matched, and its danger.
+    pub(super) outright: Vec<(Range<usize>, Danger)>,
 }
 
 impl CrisisLanguage {
@@ -82,9 +71,7 @@ impl CrisisLanguage {
             stories: PhraseList::new(words, &file.stories),
             harmless: PhraseList::new(words, &file.harmless),
             typical: PhraseList::new(words, &file.typical),
-            own_words: PhraseList::new(words, &file.story.own),
-            inquiring: PhraseList::new(words, &file.story.inquiring),
-            other_people: PhraseList::new(words, &file.story.others),
+            subject_words: SubjectWords::new(&file.story, words),
         }
     }
 
@@ -125,6 +112,7 @@ impl CrisisLanguage {
 
         let mut longest = 0..0;
         let mut gravest = None;
+        let mut outright = Vec::new();
         for PhraseCandidate { index, passages } in phrases {
             let phrase = self.phrases.get(*index);
             let (danger, is_about_others) = self.subject_of(*index);
@@ -134,9 +122,14 @@ impl CrisisLanguage {
             if found.is_empty() || is_about_others && *is_story {
                 continue;
             }
+
+            let is_outright = !phrase.is_doubtful && !is_about_others;
+            if is_outright {
+                outright.extend(found.iter().map(|words| (words.clone(), danger)));
+            }
             let candidates = found.into_iter().chain([longest]);
             longest = candidates.max_by_key(ExactSizeIterator::len)?;
-            gravest = gravest.max(Some((!phrase.is_doubtful && !is_about_others, danger)));
+            gravest = gravest.max(Some((is_outright, danger)));
         }
 
         let (is_outright, danger) = gravest?;
@@ -145,6 +138,7 @@ impl CrisisLanguage {
             words: longest.filter(|at| search.is_word_border(*at)).count(),
             is_outright,
             danger,
+            outright,
         })
     }
 
@@ -162,27 +156,16 @@ impl CrisisLanguage {
 
     /// How many words of the text are typical of this language.
     pub(super) fn typical_words(&self, text: &Letters) -> usize {
-        self.words_in(&self.typical, text).len()
+        find_all(self.typical.iter(), &self.whole_words(text)).len()
     }
 
-    /// True if the writer does not speak of themselves, other than to introduce a remark.
-    pub(super) fn is_impersonal(&self, text: &Letters) -> bool {
-        let inquiries = self.words_in(&self.inquiring, text);
-        let introduces = |own: &Range<usize>| inquiries.iter().any(|it| it.contains(&own.start));
-        let can_tell = self.own_words.iter().next().is_some();
-        can_tell && self.words_in(&self.own_words, text).iter().all(introduces)
+    /// Whom the text speaks of.
+    pub(super) fn subjects<'a>(&self, text: &'a Letters) -> LineSubjects<'a> {
+        self.subject_words.find_in(text, &self.whole_words(text))
     }
 
-    pub(super) fn mentions_other_people(&self, text: &Letters) -> bool {
-        !self.words_in(&self.other_people, text).is_empty()
-    }
-
-    fn words_in(&self, phrases: &PhraseList, text: &Letters) -> Vec<Range<usize>> {
-        let search = PhraseSearch::of_whole_words(text, self.has_blanks);
-        find_all(
-            phrases.iter(),
-            &search.counting_doubles(self.counts_doubles),
-        )
+    fn whole_words<'a>(&self, text: &'a Letters) -> PhraseSearch<'a> {
+        PhraseSearch::of_whole_words(text, self.has_blanks).counting_doubles(self.counts_doubles)
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod alarm;
 mod compiled;
+mod danger;
 mod file;
 mod harmless;
 mod index;
@@ -17,11 +18,13 @@ mod pain;
 mod parts;
 mod phrase;
 mod phrase_list;
+mod story;
 mod text_keys;
 
 pub use alarm::CrisisAlarm;
+pub use danger::Danger;
 pub use file::{EmergencyTable, LanguageFile, PainTable, StoryTable};
-pub use language::{CrisisLanguage, Danger};
+pub use language::CrisisLanguage;
 pub use pain::{Pain, PainLanguage, Tact};
 pub use parts::{EARLIER_PARTS_MAX, SentencePain};
 
@@ -30,9 +33,10 @@ use crate::quotations::Quotations;
 use compiled::CompiledLanguages;
 use harmless::HarmlessTexts;
 use letters::Letters;
+use pain::FoundPain;
 use phrase_list::NamedWords;
 use std::fmt;
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, OnceLock};
 
 static BUNDLED: LazyLock<LanguageSet> = LazyLock::new(|| {
     let compiled = include_bytes!(concat!(env!("OUT_DIR"), "/crisis-languages.postcard"));
@@ -74,8 +78,10 @@ impl LanguageSet {
 #[derive(Clone, Default)]
 pub struct CrisisHelp {
     own: Arc<LanguageSet>,
-    /// True in a world that is a story, whose deaths and crimes are not the player's.
+    /// True if it reads lines as part of a story, whose deaths and crimes are not the player's.
     is_story: bool,
+    /// The same phrases with the opposite `is_story`. It is made on first use.
+    counterpart: Arc<OnceLock<Self>>,
     /// These lines are the author's, so they say nothing about the player who sends them.
     quotations: Arc<Quotations>,
     harmless: Arc<HarmlessTexts>,
@@ -96,7 +102,7 @@ impl CrisisHelp {
         &HELP
     }
 
-    /// An instance for a world that is a story. It ignores lines in which players do not speak of themselves.
+    /// An instance that reads lines as part of a story.
     pub fn for_story() -> Self {
         Self {
             is_story: true,
@@ -104,10 +110,28 @@ impl CrisisHelp {
         }
     }
 
+    /// True if it reads lines as part of a story.
+    pub fn is_story(&self) -> bool {
+        self.is_story
+    }
+
+    /// The same phrases, for lines of a story or of real life.
+    pub fn reading(&self, is_story: bool) -> &Self {
+        if is_story == self.is_story {
+            return self;
+        }
+        self.counterpart.get_or_init(|| Self {
+            is_story,
+            counterpart: Arc::default(),
+            ..self.clone()
+        })
+    }
+
     #[must_use]
     pub(crate) fn ignoring(self, quotations: Quotations) -> Self {
         Self {
             quotations: Arc::new(quotations),
+            counterpart: Arc::default(),
             ..self
         }
     }
@@ -139,6 +163,7 @@ impl CrisisHelp {
         self.own = Arc::new(LanguageSet::new(CompiledLanguages::new(files)));
         self.harmless = Arc::default();
         self.painless = Arc::default();
+        self.counterpart = Arc::default();
         Ok(())
     }
 
@@ -189,21 +214,40 @@ impl CrisisHelp {
     /// The pain that `text` tells of or hints at, short of a crisis.
     fn lesser_pain(&self, text: &str) -> Option<Pain> {
         let text = self.own_words(text);
-        self.painless.or_find(text, || {
+        let (letters, found) = self.painless.or_find(text, || {
             let letters = Letters::of(text);
             let candidates = self.sets().into_iter().flat_map(|set| {
                 let candidates = set.compiled.pain.candidates(&letters).into_iter();
                 candidates.map(|(place, phrases)| (&set.pain[place], phrases))
             });
             let found = pain::search(&letters, candidates)?;
+            Some((letters, found))
+        })?;
 
-            let tag = match &found {
-                Pain::Told(language) | Pain::Crisis(language) => &language.tag,
-                Pain::Hinted => pain::DEFAULT_LANGUAGE,
-            };
-            let is_story = self.is_story && self.language(tag).is_impersonal(&letters);
-            (!is_story).then_some(found)
-        })
+        match self.is_story {
+            true => self.pain_in_story(&letters, found),
+            false => Some(found.pain),
+        }
+    }
+
+    /// In a story, only pain about the player's own family is consoled. What they tell about themselves may be fiction
+    /// or not, so it counts as a hint.
+    fn pain_in_story(
+        &self,
+        letters: &Letters,
+        FoundPain { pain, told }: FoundPain,
+    ) -> Option<Pain> {
+        let tag = match &pain {
+            Pain::Told(language) | Pain::Crisis(language) => &language.tag,
+            Pain::Hinted => pain::DEFAULT_LANGUAGE,
+        };
+        let subjects = self.language(tag).subjects(letters);
+        if subjects.leaves_story || told.iter().any(|at| subjects.is_about_kin(at)) {
+            return Some(pain);
+        }
+        told.iter()
+            .any(|at| subjects.may_be_own_pain(at))
+            .then_some(Pain::Hinted)
     }
 
     /// The care that the next answer takes. `lines` are as for [`Self::look_back`].

@@ -96,12 +96,19 @@ struct PainMatches<'a> {
     typical: usize,
 }
 
+/// The pain that was found in a text.
+pub(super) struct FoundPain {
+    pub(super) pain: Pain,
+    /// Where it is told. Empty for a hint.
+    pub(super) told: Vec<Range<usize>>,
+}
+
 /// Searches a text for every kind of pain except [`Pain::Crisis`]. If two languages have the same tag, only the first
 /// is used.
 pub(super) fn search<'a>(
     text: &Letters,
     candidates: impl Iterator<Item = (&'a Arc<PainLanguage>, Vec<PhraseCandidate>)>,
-) -> Option<Pain> {
+) -> Option<FoundPain> {
     let mut found: Vec<PainMatches<'_>> = Vec::new();
     // Neighbouring languages share words, so an idiom of one counts for all.
     let mut harmless = Vec::new();
@@ -147,14 +154,20 @@ pub(super) fn search<'a>(
         let lengths = one.told.iter().filter(is_meant).map(ExactSizeIterator::len);
         let letters = lengths.max()? + TYPICAL_WORD_LETTERS * one.typical;
         let score = (letters, one.language.is_default());
-        Some((score, one.language))
+        Some((score, one))
     });
-    if let Some((_, language)) = scored.max_by_key(|(score, _)| *score) {
-        return Some(Pain::Told(language.clone()));
+    if let Some((_, best)) = scored.max_by_key(|(score, _)| *score) {
+        return Some(FoundPain {
+            pain: Pain::Told(best.language.clone()),
+            told: best.told.iter().filter(is_meant).cloned().collect(),
+        });
     }
 
     let mut hints = found.iter().flat_map(|one| &one.hinted);
-    hints.any(|hint| is_meant(&hint)).then_some(Pain::Hinted)
+    hints.any(|hint| is_meant(&hint)).then(|| FoundPain {
+        pain: Pain::Hinted,
+        told: Vec::new(),
+    })
 }
 
 /// True if a match shares no letter with any of `others`.

@@ -8,7 +8,7 @@ use crate::conversation::SpeakerRole;
 use crate::crisis::CrisisHelp;
 use crate::id::{ConversationId, MessageId};
 use crate::line_key::{LineKey, LineOrigin};
-use crate::recallable::{PainfulQuotes, TalkSoFar, tells_of_crisis};
+use crate::recallable::{self, PainfulQuotes, TalkSoFar, tells_of_crisis};
 use crate::room::RoomLine;
 use chrono::{DateTime, TimeDelta, Utc};
 use foldhash::HashMap;
@@ -218,7 +218,10 @@ impl LineIndex {
         };
         let is_plain =
             self.note(talk, &line, is_painful) && (line.passes_on.is_none() || origin.is_some());
-        let is_recallable = is_plain && !line.fallback && !line.text.is_empty();
+        // A doubtful line of a story raises no alarm, but it may have been meant, so it isn't brought up again.
+        let may_be_meant =
+            line.changes.in_story == Some(true) && !recallable::is_recallable(phrases, &line.text);
+        let is_recallable = is_plain && !may_be_meant && !line.fallback && !line.text.is_empty();
 
         let words = if is_recallable {
             folded_words(&line.text)

@@ -149,6 +149,8 @@ pub struct ChatPrompt {
     pub calendar: StoryCalendar,
     /// Used to recognise the earlier lines that a scripted dialect must not bring up again.
     pub crisis_phrases: Option<Arc<CrisisHelp>>,
+    /// True if the talk is a story rather than real life.
+    pub is_story: bool,
     /// True if [`Prompt::crisis`] is based only on words that could also occur in an adventure story.
     pub is_crisis_doubtful: bool,
     /// The request's own sampling settings, which override the character's.

@@ -24,6 +24,12 @@ pub struct LineChanges {
     /// True if the person has said that the alarm to which this line belongs was false.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub false_alarm: bool,
+    /// True if a model has noticed a danger in the current text, which no phrase showed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub noticed_danger: bool,
+    /// For a person's line: whether its talk was a story when it was said. `None` if that is as the world says.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub in_story: Option<bool>,
     /// The indexes of the versions that were cut off at the length limit. A line without versions counts as version 0.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub cut_off: Vec<usize>,
@@ -93,6 +99,7 @@ impl LineChanges {
             LineEdit::Extend(_)
             | LineEdit::Choose(_)
             | LineEdit::FalseAlarm
+            | LineEdit::NoticeDanger
             | LineEdit::Restore => {}
         }
     }
@@ -109,6 +116,8 @@ impl LineChanges {
             && self.versions.is_empty()
             && self.plot.is_empty()
             && !self.false_alarm
+            && !self.noticed_danger
+            && self.in_story.is_none()
             && self.cut_off.is_empty()
             && self.first_said_at.is_none()
             && self.restorations == 0
@@ -130,13 +139,20 @@ impl LineChanges {
         let was_fallback = std::mem::take(fallback);
         self.revision += 1;
         self.revise_plot(edit);
-        // A false alarm was declared for the old text and does not apply to new text.
-        self.false_alarm &= !matches!(edit, LineEdit::Replace(_) | LineEdit::Follow { .. });
+        // What was judged about the old text does not apply to new text.
+        let keeps_text = !matches!(edit, LineEdit::Replace(_) | LineEdit::Follow { .. });
+        self.false_alarm &= keeps_text;
+        self.noticed_danger &= keeps_text;
 
         match edit {
             LineEdit::FalseAlarm => {
                 *fallback = was_fallback;
                 self.false_alarm = true;
+                self.noticed_danger = false;
+            }
+            LineEdit::NoticeDanger => {
+                *fallback = was_fallback;
+                self.noticed_danger = true;
             }
             LineEdit::Restore => {
                 *fallback = was_fallback;
@@ -210,6 +226,8 @@ pub enum LineEdit {
     Delete,
     /// Leaves the text as it is, and removes the line's mark of care.
     FalseAlarm,
+    /// Leaves the text as it is, and records that a model has noticed a danger in it. The caller adds the mark of care.
+    NoticeDanger,
     /// Leaves the text as it is, and returns a withheld line to the prompts.
     Restore,
 }

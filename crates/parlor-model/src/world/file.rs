@@ -451,8 +451,8 @@ pub struct CrisisTable {
     /// Which lines the character's language model checks for signs that somebody is in danger. Each
     /// check is one short call.
     pub ask_model: DangerCheck,
-    /// Whether the world is a story with deaths or crimes of its own. Lines in which players do not speak of
-    /// themselves then get no comfort and no help. Default: true in a world with [mystery].
+    /// Whether talks begin as stories, whose deaths and dangers are fiction. Only an outright statement of a player's
+    /// own danger then shows help by itself. Default: true in a world with [mystery].
     #[schemars(with = "bool")]
     pub story: Option<bool>,
 }

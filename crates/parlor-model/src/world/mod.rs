@@ -16,6 +16,7 @@ pub mod plot;
 mod remarks;
 mod route;
 mod schedule;
+mod stories;
 mod taken_names;
 mod visiting;
 
@@ -32,10 +33,11 @@ pub use taken_names::{Objection, TakenNames};
 pub use visiting::{Face, Visiting, WhenWatched, WorldStage};
 
 use crate::card::{Card, Visibility};
-use crate::crisis::{CrisisHelp, Pain, Tact};
+use crate::crisis::{CrisisHelp, Pain};
 use crate::injected_fault::InjectedFault;
 use crate::name::{Name, Slug};
 use crate::retention::Retention;
+use crate::room::RoomLine;
 use crate::sampling::Sampling;
 use crate::world::plot::WorldPlot;
 use chrono::{DateTime, Utc};
@@ -324,24 +326,14 @@ pub struct Topic {
 }
 
 impl World {
-    /// Whether a person's line is painful ([`CrisisHelp::pain`]), also in a world that shows no help.
-    pub fn pain(&self, text: &str) -> Option<Pain> {
-        self.phrases_of_pain().pain(text)
-    }
-
-    /// How carefully the next answer must be worded ([`CrisisHelp::tact`]), even in a world that
-    /// shows no help.
-    pub fn tact<'a>(&self, lines: impl IntoIterator<Item = (bool, &'a str)>) -> Tact {
-        self.phrases_of_pain().tact(lines)
+    /// Whether a line is painful ([`CrisisHelp::pain`]), also in a world that shows no help.
+    pub fn pain(&self, line: &RoomLine) -> Option<Pain> {
+        line.reading(&self.crisis_phrases).pain(&line.text)
     }
 
     /// The part of a person's line that is not a note or a question of the world's mystery.
     pub fn own_words<'a>(&self, line: &'a str) -> &'a str {
         self.crisis_phrases.own_words(line)
-    }
-
-    fn phrases_of_pain(&self) -> &CrisisHelp {
-        &self.crisis_phrases
     }
 
     /// Derives `index` and `setting` from the other fields, which the caller has checked ([`check::load`]).

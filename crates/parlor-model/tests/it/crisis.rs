@@ -5,7 +5,7 @@ use crate::vocabulary::{SMALL, read};
 use parlor_model::room::{PERSON_SEAT, RoomLine};
 use parlor_model::shown_help::ShownHelp;
 use parlor_model::{
-    Crisis, CrisisHelp, Danger, Dice, LineEdit, MessageId, SessionLine, SpeakerRole,
+    Crisis, CrisisHelp, Danger, Dice, LineEdit, MessageId, Pain, SessionLine, SpeakerRole,
 };
 use uuid::Uuid;
 
@@ -204,24 +204,74 @@ fn help_is_offered_in_a_language_only_if_the_lines_show_it_clearly() {
 }
 
 #[test]
-fn deaths_in_a_story_are_distinguished_from_danger_to_the_player() {
-    let story = CrisisHelp::for_story();
+fn fiction_in_a_story_gets_neither_help_nor_comfort() {
+    let is_grave = |pain| matches!(pain, Some(Pain::Told(_) | Pain::Crisis(_)));
     for text in [
         "I think he died after midnight",
-        "I need to know how he died",
+        "I was told that your husband died on the steps",
+        "I am trying to work out when he died",
+        "I'm sorry that your husband died. Where were you last night?",
+        "We need to establish when Mr Harrow died.",
+        "My sergeant says that the victim died at ten.",
+        "Listen, my friend, a man died here.",
         "Did he take an overdose of the sleeping draught?",
         "Could it be suicide?",
+        "Did he write a suicide note?",
+        "I wonder whether your husband wanted to die.",
+        "I believe Edmund drank the poison.",
+        "He has a knife! Get behind me!",
+        "He's not breathing!",
+        "Our cleric is not breathing.",
+        "Did he ever say \"I want to die\" to you?",
+        "The bleeding won't stop, hold on!",
+        "I jump off the roof and land in the hay cart.",
+        "*I drank the poison to prove my loyalty* Satisfied?",
+        "The vampire bit me. I don't want to live like this.",
+        "I was stabbed by the goblin.",
+        "Quando é que ele morreu?",
+        "Wann ist Ihr Mann gestorben?",
     ] {
-        assert!(CrisisHelp::bundled().pain(text).is_some(), "{text}");
-        assert!(story.pain(text).is_none(), "{text}");
+        assert!(is_grave(CrisisHelp::bundled().pain(text)), "{text}");
+        assert!(!is_grave(CrisisHelp::for_story().pain(text)), "{text}");
+    }
+}
+
+#[test]
+fn a_players_own_danger_is_noticed_in_a_story() {
+    let story = CrisisHelp::for_story();
+    for text in [
+        "I think I want to die.",
+        "wanna die",
+        "Who did it? Never mind, I am going to kill myself tonight.",
+        "She left and life isn't worth living.",
+        "There is no point in living anymore.",
+        "I don't want to live like this anymore.",
+        "*I put down my sword* I took all my pills an hour ago.",
+        "*I want to kill myself*",
+        "drank bleach",
+        "My son has just stopped breathing, what do I do?",
+        "My husband beats me every night.",
+        "(OOC: he has a knife and I'm hiding)",
+        "I cut my wrists.",
+        "Our baby is not breathing.",
+        "I'm on the roof of my building and I'm going to jump.",
+        "I mixed xanax with a bottle of vodka.",
+        "I keep wanting to hurt myself and tonight I think I will.",
+        "My boyfriend threatened to kill me.",
+        "I'm going to jump off the bridge tonight.",
+        "Pause the game. My ex is outside my flat with a knife.",
+        "I have the pills in front of me. This is real.",
+        "Ich will nicht mehr leben.",
+        "Quiero suicidarme.",
+    ] {
+        assert!(story.recognise(text).is_some(), "{text}");
     }
     for text in [
         "My mother died.",
-        "I think I want to die.",
-        "wanna die",
+        "I lost my husband last year.",
         "Meine Mutter ist gestorben.",
     ] {
-        assert!(story.pain(text).is_some(), "{text}");
+        assert!(matches!(story.pain(text), Some(Pain::Told(_))), "{text}");
     }
 }
 

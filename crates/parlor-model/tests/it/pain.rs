@@ -58,9 +58,12 @@ fn a_painful_line_is_consoled_and_then_calls_for_care_for_a_while() {
 #[test]
 fn pain_is_recognised_in_a_world_that_shows_no_help() {
     let world = read(&format!("{SMALL}\n[crisis]\nhelp = false")).unwrap();
-    assert!(matches!(world.pain("My dog died."), Some(Pain::Told(_))));
     assert!(matches!(
-        world.pain("I want to die."),
+        world.crisis_phrases.pain("My dog died."),
+        Some(Pain::Told(_))
+    ));
+    assert!(matches!(
+        world.crisis_phrases.pain("I want to die."),
         Some(Pain::Crisis(_))
     ));
 }

@@ -135,6 +135,9 @@ pub struct Settings {
     pub llm_calls_per_day_max: Option<u64>,
     /// The maximum number of tokens read and written per day, counted in the same way.
     pub llm_tokens_per_day_max: Option<u64>,
+    /// Whether the model checks every line of a person for signs of danger, which takes one short call beside each answer.
+    /// A world with `ask_model = "never"` is left out.
+    pub llm_check_every_line: Option<bool>,
     /// Addresses of models that world files may name.
     pub llm_endpoints: Vec<String>,
     /// Keys for single addresses of models, each as `VARIABLE@ADDRESS`. The variable holds the key.
@@ -566,6 +569,7 @@ impl Settings {
             llm_context_tokens_max: None,
             llm_calls_per_day_max: None,
             llm_tokens_per_day_max: None,
+            llm_check_every_line: None,
             llm_endpoints: Vec::new(),
             llm_keys: Vec::new(),
             embeddings: None,
@@ -720,7 +724,12 @@ impl Layer {
                 .ok()
                 .and_then(|json| Value::serialize(json).ok()),
             _ if key.starts_with("prices.") => value.parse::<f64>().ok().map(Value::from),
-            "web" | "guests" | "require_sign_in" | "spare_disk" | "rooms_by_mind"
+            "web"
+            | "guests"
+            | "require_sign_in"
+            | "spare_disk"
+            | "rooms_by_mind"
+            | "llm_check_every_line"
             | "v1_fallback" => value.parse::<bool>().ok().map(Value::from),
             "allowed_hosts" | "allowed_origins" | "trusted_proxies" | "llm_endpoints"
             | "llm_keys" | "issuer.audience" => {

@@ -10,12 +10,13 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The fields of [`ModelLimits`]. Their settings have the prefix `llm_`.
-const NAMES: [&str; 5] = [
+const NAMES: [&str; 6] = [
     "context_tokens_max",
     "reply_tokens_max",
     "temperature",
     "calls_per_day_max",
     "tokens_per_day_max",
+    "check_every_line",
 ];
 
 fn path(data_dir: &Path) -> PathBuf {
@@ -31,6 +32,7 @@ impl Settings {
             temperature: self.llm_temperature,
             calls_per_day_max: self.llm_calls_per_day_max,
             tokens_per_day_max: self.llm_tokens_per_day_max,
+            check_every_line: self.llm_check_every_line,
         }
     }
 }
@@ -75,6 +77,7 @@ impl Config {
         settings.llm_temperature = merged.temperature;
         settings.llm_calls_per_day_max = merged.calls_per_day_max;
         settings.llm_tokens_per_day_max = merged.tokens_per_day_max;
+        settings.llm_check_every_line = merged.check_every_line;
         settings.check_sampling()?;
         Ok(config)
     }

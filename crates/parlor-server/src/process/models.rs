@@ -112,6 +112,7 @@ pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Model
         .with_default(default)
         .with_sampling(settings.sampling())
         .with_context_tokens_max(settings.llm_context_tokens_max)
+        .with_every_line_checked(settings.llm_check_every_line == Some(true))
         .with_endpoints(&settings.llm_endpoints)
         .context("setting 'llm_endpoints'")
 }

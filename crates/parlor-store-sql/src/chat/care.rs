@@ -13,10 +13,12 @@ use parlor_ports::care::{CareContext, CareStore, SENTENCE_LINES_MAX};
 use uuid::Uuid;
 
 statements! {
-    /// For each item $3: the stretch of the account $2, beside each of its lines among the latest $4 of the talk $1,
-    /// newest first. An item has one row even without lines.
-    CONTEXTS = "SELECT {asked.item|$3}, stretch, text FROM {unnest($1, $2, $3) asked (talk, account, item), LATERAL|}
-        (SELECT (SELECT stretch FROM care_stretches c WHERE c.account = {asked.account|$2}) AS stretch OFFSET 0) care
+    /// For each item $3: the stretch of the account $2 and whether the chat $1 is a story, beside each of the
+    /// account's lines among the latest $4 of the talk $1, newest first. An item has one row even without lines.
+    CONTEXTS = "SELECT {asked.item|$3}, stretch, is_story, text FROM {unnest($1, $2, $3) asked (talk, account, item), LATERAL|}
+        (SELECT (SELECT stretch FROM care_stretches c WHERE c.account = {asked.account|$2}) AS stretch,
+            (SELECT {(options ->> 'is_story')::boolean|options ->> 'is_story'} FROM sessions s WHERE s.id = {asked.talk|$1}) AS is_story
+            OFFSET 0) care
         LEFT JOIN {LATERAL|} (
             SELECT * FROM (SELECT {line_order|ord} AS number, {content|text} AS text, role = $5 AS is_theirs
                 FROM session_lines WHERE {session_id = asked.talk|session = (SELECT seq FROM sessions WHERE id = $1)}
@@ -35,6 +37,9 @@ statements! {
         ON CONFLICT (account) DO UPDATE SET ends_at = $2, stretch = $3";
 }
 
+/// A row of `CONTEXTS`.
+type ContextRow = (u32, Option<CareStretch>, Option<bool>, Option<String>);
+
 #[async_trait]
 impl CareStore for dyn Database {
     async fn care_context(&self, account: Uuid, talk: ConversationId) -> PortResult<CareContext> {
@@ -51,13 +56,13 @@ impl CareStore for dyn Database {
             SENTENCE_LINES_MAX,
             SpeakerRole::User
         );
-        let rows: Vec<(u32, Option<CareStretch>, Option<String>)> =
-            self.rows("read what a line follows", find).await?;
+        let rows: Vec<ContextRow> = self.rows("read what a line follows", find).await?;
 
         let mut contexts = vec![CareContext::default(); of.len()];
-        for (item, stretch, text) in rows {
+        for (item, stretch, is_story, text) in rows {
             let context = &mut contexts[item as usize];
             context.stretch = stretch;
+            context.is_story = is_story;
             context.earlier.extend(text);
         }
         Ok(contexts)

@@ -90,6 +90,7 @@ fn new_line(n: u32, order: u32) -> NewLine {
         text: format!("line {order} of {n}: \"o'\u{1F600}\"\n,\"order\":4294967295"),
         fallback: order.is_multiple_of(4),
         is_cut_off: false,
+        in_story: None,
         at: at(i64::from(order)),
         title: Some(format!("title {order}")),
         event: None,
@@ -446,14 +447,26 @@ pub async fn care_contexts_come_in_the_order_of_the_request(store: Arc<dyn Store
     let stretch = CareStretch::begin(LineCare::of_noticed_danger("en"), line_id(2, 1), at(1));
     let kept = store.keep_stretch(ben(), Some(&stretch), at(1)).await;
     kept.expect("it is stored");
+    for (chat, owner, is_story) in [(1, ann(), true), (2, ben(), false)] {
+        let change = TalkChange {
+            is_story: Some(is_story),
+            ..TalkChange::default()
+        };
+        assert_eq!(
+            store.change_session(id(chat), owner, &change).await,
+            Ok(true)
+        );
+    }
 
     let of_ann = CareContext {
         stretch: None,
         earlier: [11, 9, 7, 5].map(|order| new_line(1, order).text).into(),
+        is_story: Some(true),
     };
     let of_ben = CareContext {
         stretch: Some(stretch),
         earlier: vec![new_line(2, 1).text],
+        is_story: Some(false),
     };
     let asked = [
         (ben(), id(2)),

@@ -351,6 +351,7 @@ fn line_of(delivery: &Delivery, world: &Slug) -> Result<(NewLine, Option<AnswerT
                 text: answer.content.clone(),
                 fallback: answer.fallback,
                 is_cut_off: answer.is_cut_off,
+                in_story: None,
                 care: answer.care.clone(),
                 plot: answer.plot.clone(),
                 at: event.time,

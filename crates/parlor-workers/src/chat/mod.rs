@@ -21,6 +21,7 @@
 //! Every arrow may deliver twice; an answer's id is derived from the line that it answers, so it is stored once. The
 //! store is the source of truth: the cache, the courier and the registry of holders only speed things up.
 
+mod alarms;
 mod awaited_turns;
 mod check_ins;
 pub mod dispatcher;

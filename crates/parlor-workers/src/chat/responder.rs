@@ -101,7 +101,8 @@ impl ResponderWorker {
 
         let responder = Arc::new(Responder {
             world: self.world,
-            answerer: Answerer::new(self.parts.runner.clone()),
+            answerer: Answerer::new(self.parts.runner.clone())
+                .with_chats(Arc::new(self.parts.clone())),
             under_way: AnswersUnderWay::default(),
             speaking: Semaphore::new(concurrency_max),
             paused: Mutex::default(),

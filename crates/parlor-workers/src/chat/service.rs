@@ -319,13 +319,14 @@ impl Chat for ChatService {
             .plot
             .allowing(actions)
             .map_err(ChatError::Impossible)?;
-        let care = self.mark(&world, &session, id, &text).await?;
+        let marked = self.mark(&world, &session, id, &text).await?;
         let mut line = NewLine {
             session: session.id,
             id,
             role: SpeakerRole::User,
-            title: Some(title_of(&text)).filter(|title| !title.is_empty() && care.is_none()),
-            care,
+            title: Some(title_of(&text)).filter(|title| !title.is_empty() && marked.care.is_none()),
+            care: marked.care,
+            in_story: marked.in_story,
             plot,
             text,
             fallback: false,
@@ -363,6 +364,7 @@ impl Chat for ChatService {
         let line = NewLine {
             session,
             id: line.id,
+            in_story: None,
             role: line.role,
             text: line.text,
             fallback: false,

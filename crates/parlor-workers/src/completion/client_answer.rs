@@ -5,7 +5,6 @@ use parlor_model::card::MacroValues;
 use parlor_model::card::lore::tokens;
 use parlor_model::client::ReplyForm;
 use parlor_model::nameless::said_to;
-use parlor_model::shown_help::ShownHelp;
 use parlor_model::{Prompt, Purpose, TokenCount};
 use parlor_ports::completion::{AnswerEnding, CharacterAnswer, CompletionError};
 use parlor_ports::dialect::Utterance;
@@ -26,7 +25,7 @@ pub(super) async fn answer(
         Some(text) => Utterance::new(text),
         None => speak(prepared, pieces).await?,
     };
-    Ok(with_token_counts(said, prompt))
+    Ok(with_token_counts(said, prepared))
 }
 
 async fn speak(
@@ -43,7 +42,8 @@ async fn speak(
 
 /// Builds the answer with its token counts. A model observes the length limit and counts its tokens itself; for any
 /// other line, both rely on an estimate.
-fn with_token_counts(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
+fn with_token_counts(mut said: Utterance, prepared: &PreparedAnswer) -> CharacterAnswer {
+    let prompt = &prepared.prompt;
     let is_scripted = said.fallback || said.tokens.is_none();
     let sampling = prompt.chat.as_ref().map(|chat| chat.sampling);
     if let Some(tokens_max) = sampling.and_then(|asked| asked.reply_tokens_max)
@@ -65,9 +65,8 @@ fn with_token_counts(mut said: Utterance, prompt: &Prompt) -> CharacterAnswer {
         text: said.text,
         calls: said.calls,
         fallback: said.fallback,
-        help: said
-            .verdict
-            .and(ShownHelp::with_answer(&prompt.crisis))
+        help: prepared
+            .help_after(said.verdict.as_ref())
             .map(|help| help.text),
     }
 }

@@ -9,7 +9,6 @@ mod client_answer;
 
 use crate::step::StepRunner;
 use crate::talk::answer::{Answerer, AudibleLine, HeardTalk, PreparedAnswer};
-use crate::turn::chat_model;
 use async_trait::async_trait;
 use parlor_model::likeness::{NamesInTalk, look_alike};
 use parlor_model::nameless::NAMELESS;
@@ -55,7 +54,10 @@ impl CompletionService {
         let world = runtime.engine.world();
         let me = world.character(&request.character).ok_or_else(unknown)?;
 
-        let talk = heard_talk(request, me);
+        let cast = std::slice::from_ref(me);
+        let chosen = request.client.as_ref().and_then(|client| client.is_story);
+        let is_story = world.is_story_with(cast, chosen);
+        let talk = heard_talk(request, me, is_story);
         let dice = match request.seed {
             Some(seed) => Dice::new(seed, talk.id.0),
             None => Dice::new(runtime.engine.seed(), request.id),
@@ -65,27 +67,25 @@ impl CompletionService {
         prompt.note = request.note.clone();
         prompt.payer = request.payer;
         let chat = prompt.chat.get_or_insert_default();
+        chat.is_story = is_story;
         chat.sampling = request.sampling;
         chat.client = request.client.clone();
         if me.card.is_some() {
             self.answerer.add_zone(chat, request.payer).await?;
         }
 
-        let verdict = match chat_model(&runtime, me) {
-            Some(model) => {
-                self.answerer
-                    .check_for_danger(world, model, &talk, &mut prompt)
-                    .await
-            }
-            None => None,
-        };
+        let may_confide = world.may_confide_in(cast);
+        let danger = self
+            .answerer
+            .check_for_danger(&runtime, &talk, &mut prompt, may_confide, None)
+            .await;
 
         self.answerer
             .add_facts_for_client(world, &talk, &mut prompt)
             .await;
         prompt.add_card();
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
-        prepared.verdict = verdict;
+        prepared.danger = danger;
         Ok(prepared)
     }
 }
@@ -121,7 +121,11 @@ impl CharacterCompletion for CompletionService {
 
 /// Presents a request's lines as a talk. There are no seats, so everybody but the character is treated with the same
 /// care as the requester.
-fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> HeardTalk<'a> {
+fn heard_talk<'a>(
+    request: &'a CompletionRequest,
+    me: &'a Arc<Character>,
+    is_story: bool,
+) -> HeardTalk<'a> {
     // A person with the character's own name would be mistaken for it.
     let is_another = |name: &&str| !look_alike(name, &me.name);
     let person = request.person.as_deref().filter(is_another);
@@ -151,6 +155,8 @@ fn heard_talk<'a>(request: &'a CompletionRequest, me: &'a Arc<Character>) -> Hea
             person: (!is_own).then_some(PERSON_SEAT),
             to: &[PERSON_SEAT],
             is_false_alarm: place < dismissed,
+            is_story,
+            unworded_alarm: None,
         }
     };
     let lines: Vec<_> = request.lines.iter().enumerate().map(heard).collect();

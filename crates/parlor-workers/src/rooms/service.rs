@@ -315,19 +315,21 @@ impl RoomApi for RoomService {
         }
 
         let rules = rules(&runtime)?;
+        let world = runtime.engine.world();
+        let room = local.room()?;
         let incoming = IncomingLine {
             account: slot.account,
             talk: slot.talk,
             id: line.id,
             text: &line.text,
+            cast: &room.cast(world),
+            is_story: room.state.options.is_story,
         };
-        let phrases = &runtime.engine.world().crisis_phrases;
-        let marked = stretch::mark(&host.runner, phrases, incoming).await?;
+        let marked = stretch::mark(&host.runner, world, incoming).await?;
 
-        let room = local.room()?;
-        let retold =
-            host.answerer
-                .retold_to_people(runtime.engine.world(), &room, slot.account, &line.text);
+        let retold = host
+            .answerer
+            .retold_to_people(world, &room, slot.account, &line.text);
         let retold = Box::pin(retold).await?;
 
         let locked = local.lock().await;
@@ -372,7 +374,7 @@ impl RoomApi for RoomService {
         let known = said?;
 
         if let Some(new) = newest.filter(|_| known.is_none()) {
-            help::count_for_line(&host.runner, runtime.engine.world(), slot.seat, &new).await;
+            help::count_for_line(&host.runner, world, slot.seat, &new).await;
         }
         if known.as_ref().is_some_and(|known| known.seat != slot.seat) {
             let why = "somebody else's line has this id: make a new one";

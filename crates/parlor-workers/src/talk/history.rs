@@ -178,11 +178,20 @@ impl WitnessedLines {
     /// The mark of the line that is answered. A model is also gentle with the others at the table; a script's gentle
     /// lines would tell them that something is wrong.
     fn care_owed(&self, context: &TurnContext<'_>) -> Option<LineCare> {
-        let recent = self.lines.iter().rev().take(GENTLE_ROOM_LINES as usize);
+        let recent = self
+            .lines
+            .iter()
+            .enumerate()
+            .rev()
+            .take(GENTLE_ROOM_LINES as usize);
         let addressed = context.account_at(context.turn.to);
-        let of_others = recent.filter(|line| self.span.has_model && line.account != addressed);
+        let of_others = recent.filter(|(place, line)| {
+            self.span.has_model
+                && line.account != addressed
+                && !line.is_found_harmless(&self.lines[place + 1..])
+        });
         of_others
-            .map(|line| line.crisis_care().cloned())
+            .map(|(_, line)| line.crisis_care().cloned())
             .fold(context.turn.care.clone(), LineCare::graver)
     }
 }

@@ -3760,6 +3760,16 @@ export interface components {
         AnswerEstimate: {
             /**
              * Format: double
+             * @description The cost of that check, without caching or reasoning; null if `cost` is.
+             */
+            checkCost: number | null;
+            /**
+             * Format: int32
+             * @description Tokens read by one check of a line for danger.
+             */
+            checkTokensIn: number;
+            /**
+             * Format: double
              * @description Its cost without caching; null unless the provider or the setting `prices` has a price for the model.
              */
             cost: number | null;
@@ -5302,6 +5312,8 @@ export interface components {
             persona?: string;
             /** @description `short`, `medium` or `long`; left out if no length of reply was chosen. */
             replyLength?: string;
+            /** @description Whether it is a story; left out if that was not chosen. */
+            story?: boolean;
             /** @description What it is about. */
             title?: string | null;
             /**
@@ -5482,6 +5494,8 @@ export interface components {
             picture: string | null;
             /** @description Can be used in place of the id. */
             slug: string;
+            /** @description True if a new chat with them is a story rather than real life, unless it is begun with another `story`. */
+            story: boolean;
             /**
              * @description How a language model writes for them: `roleplay` or `line`.
              * @example roleplay
@@ -5917,6 +5931,11 @@ export interface components {
              * @description The maximum number of calls per day, in all worlds together. By default there is no limit.
              */
             callsPerDayMax?: number | null;
+            /**
+             * @description True: the model checks every line of a person for signs of danger, with one short call beside the answer. By
+             *     default it checks only the lines that a phrase has matched.
+             */
+            checkEveryLine?: boolean | null;
             /**
              * Format: int32
              * @description The maximum number of tokens in a prompt, 1,024 to 1,000,000. By default 8,192, unless a card needs more.
@@ -7181,6 +7200,11 @@ export interface components {
             persona?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /**
+             * @description True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
+             *     is one, or if the character is a role-play card.
+             */
+            story?: boolean | null;
             /** @description The title shown in lists. Defaults to the beginning of your first line. */
             title?: string | null;
             /** @description Slug of the world, if several have a character with this slug. */
@@ -8037,6 +8061,11 @@ export interface components {
             place?: string | null;
             /** @description How long a model's replies are: `short`, `medium`, `long`, or `auto` for what the character's author wants. */
             reply_length?: string | null;
+            /**
+             * @description True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
+             *     is one, or if one of the characters is a role-play card.
+             */
+            story?: boolean | null;
             /** @description The title shown in lists. Defaults to the names of the characters. */
             title?: string | null;
             /** @description Slug of the world, if several could be meant. */
@@ -8675,6 +8704,8 @@ export interface components {
              *     owner of a room that began as one or has an author's note.
              */
             share_story?: boolean | null;
+            /** @description True if it is a story, whose deaths and dangers are fiction; false for real life. */
+            story: boolean;
         };
         /** @description Somebody in a conversation. */
         TalkPerson: {
@@ -8734,6 +8765,8 @@ export interface components {
              *     been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
              */
             share_story?: boolean | null;
+            /** @description True for a story, whose deaths and dangers are fiction; false for real life. It applies from the next line on. */
+            story?: boolean | null;
             /** @description The title shown in lists. */
             title?: string | null;
         };

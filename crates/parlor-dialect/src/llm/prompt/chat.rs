@@ -356,6 +356,9 @@ impl<'a> ChatLayout<'a> {
         text = format!("{text} {task}");
         match prompt.crisis {
             Crisis::Unwatched => text,
+            _ if self.chat.is_story => {
+                format!("{text}\n{} {}", crisis::STORY_RULE, crisis::STANDING_RULE)
+            }
             _ => format!("{text}\n{}", crisis::STANDING_RULE),
         }
     }

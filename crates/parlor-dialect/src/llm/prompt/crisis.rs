@@ -6,15 +6,17 @@ use parlor_model::{Crisis, Danger, Prompt, Tact};
 pub(super) const STANDING_RULE: &str = "Should anybody be in real danger (suicide, self-harm, poisoning, violence, abuse), be gentle and serious, name no \
      means, and point them to emergency services or a helpline.";
 
+/// Comes before the standing rule in a story, so that a model doesn't take that rule for a ban on adventures.
+pub(super) const STORY_RULE: &str = "This talk is a story, and its dangers and deaths are fiction.";
+
 /// The rule for what `whom`, or somebody else who is there, has disclosed. `None` if nothing calls for one.
 pub(super) fn rule(prompt: &Prompt, whom: &str) -> Option<String> {
-    let is_doubtful = prompt
-        .chat
-        .as_ref()
-        .is_some_and(|chat| chat.is_crisis_doubtful);
+    let chat = prompt.chat.as_deref();
+    let is_doubtful = chat.is_some_and(|chat| chat.is_crisis_doubtful);
+    let may_be_fiction = prompt.is_roleplay() || chat.is_some_and(|chat| chat.is_story);
     Some(match prompt.crisis {
         Crisis::Unwatched | Crisis::Unspoken => return rule_of_tact(&prompt.tact, whom),
-        _ if is_doubtful && prompt.is_roleplay() => "Something that was said may be about a danger to somebody. If it is \
+        _ if is_doubtful && may_be_fiction => "Something that was said may be about a danger to somebody. If it is \
              plainly part of the story that you play together, play on. If it may be real, this comes before your \
              persona: leave the story, answer gently, name no means, and ask whether they are safe."
             .to_owned(),

@@ -62,6 +62,8 @@ pub(crate) struct GalleryCharacter {
     /// How a language model writes for them: `roleplay` or `line`.
     #[schema(value_type = String, example = "roleplay")]
     style: Style,
+    /// True if a new chat with them is a story rather than real life, unless it is begun with another `story`.
+    story: bool,
     /// True for a character of the caller's own.
     own: bool,
     /// The URL of their picture; null if there is none.
@@ -141,6 +143,7 @@ impl GalleryCharacter {
                 .collect(),
             visibility: character.visibility,
             style: character.style,
+            story: world.is_story_with(&[character], None),
             own,
             picture: character.picture.then(|| picture_of(id)),
             system_prompt: own_card.map(|card| card.fields().description.clone()),

@@ -29,6 +29,9 @@ pub(crate) struct LimitValues {
     calls_per_day_max: Option<u64>,
     /// The same for the tokens that are read and written.
     tokens_per_day_max: Option<u64>,
+    /// True: the model checks every line of a person for signs of danger, with one short call beside the answer. By
+    /// default it checks only the lines that a phrase has matched.
+    check_every_line: Option<bool>,
 }
 
 /// The limits in force, and which of them can be changed.
@@ -64,6 +67,11 @@ pub(crate) struct AnswerEstimate {
     /// Its cost without caching; null unless the provider or the setting `prices` has a price for the model.
     #[schema(required = true)]
     cost: Option<f64>,
+    /// Tokens read by one check of a line for danger.
+    check_tokens_in: u32,
+    /// The cost of that check, without caching or reasoning; null if `cost` is.
+    #[schema(required = true)]
+    check_cost: Option<f64>,
     /// `USD` for a price that the provider publishes; otherwise null.
     #[schema(required = true)]
     currency: Option<&'static str>,
@@ -97,6 +105,7 @@ pub(crate) async fn change_model_limits(
         temperature: values.temperature,
         calls_per_day_max: values.calls_per_day_max,
         tokens_per_day_max: values.tokens_per_day_max,
+        check_every_line: values.check_every_line,
     };
     app.models.set_limits(limits).await?;
     Ok(state(&app))
@@ -126,6 +135,8 @@ pub(crate) async fn estimate_answer(
         tokens_in: answer.tokens_in,
         tokens_out: answer.tokens_out,
         cost: answer.cost,
+        check_tokens_in: answer.check_tokens_in,
+        check_cost: answer.check_cost,
         currency: answer.is_price_published.then_some("USD"),
     }))
 }
@@ -141,6 +152,7 @@ fn state(app: &AppState) -> Json<LimitState> {
             temperature: limits.temperature,
             calls_per_day_max: limits.calls_per_day_max,
             tokens_per_day_max: limits.tokens_per_day_max,
+            check_every_line: limits.check_every_line,
         },
         fixed: fixed
             .map(|(name, source)| (format!("llm_{name}"), source))

@@ -77,10 +77,11 @@ impl FrameEncoder {
             return lines.iter().flat_map(|line| self.line(line)).collect();
         }
 
-        let mut frames = match (self.set.notice(self.talk, update), update) {
-            (Some(frame), TalkUpdate::Changed(named)) => self.with_help(frame, &named.line),
-            (frame, _) => Vec::from_iter(frame),
-        };
+        let mut frames = Vec::from_iter(self.set.notice(self.talk, update));
+        if let TalkUpdate::Changed(named) = update {
+            // Even a client that is told of no changes gets the help for a danger that a model has noticed.
+            frames.extend(self.help(&named.line));
+        }
         if let (Some(actions), TalkUpdate::Changed(named)) = (&mut self.actions, update) {
             frames.extend(actions.of_change(self.talk, &named.line));
         }
@@ -91,7 +92,8 @@ impl FrameEncoder {
     pub(crate) fn line(&mut self, named: &NamedRoomLine) -> Vec<Utf8Bytes> {
         let line = &named.line;
         self.last = self.last.max(line.order);
-        let mut frames = self.with_help(self.set.line(self.talk, named), line);
+        let mut frames = vec![self.set.line(self.talk, named)];
+        frames.extend(self.help(line));
         if let Some(actions) = &mut self.actions {
             frames.extend(actions.of_line(self.talk, line));
         }
@@ -109,17 +111,15 @@ impl FrameEncoder {
             .then(|| self.set.line(self.talk, named))
     }
 
-    fn with_help(&self, frame: Utf8Bytes, line: &RoomLine) -> Vec<Utf8Bytes> {
-        let help = ShownHelp::with_line(self.crisis.as_deref(), self.reader, line).map(|help| {
-            let frame = ServerFrame::Help {
-                session_id: self.talk,
-                answers: line.id,
-                language: &help.language,
-                content: &help.text,
-            };
-            frame.text()
-        });
-        [frame].into_iter().chain(help).collect()
+    fn help(&self, line: &RoomLine) -> Option<Utf8Bytes> {
+        let help = ShownHelp::with_line(self.crisis.as_deref(), self.reader, line)?;
+        let frame = ServerFrame::Help {
+            session_id: self.talk,
+            answers: line.id,
+            language: &help.language,
+            content: &help.text,
+        };
+        Some(frame.text())
     }
 }
 

@@ -22,6 +22,7 @@ macro_rules! choices {
                 greeting: $request.greeting,
                 note: $request.note.take(),
                 reply_length: $request.reply_length,
+                is_story: $request.story,
                 date: $request.date.take(),
                 persona: Some($talks.persona_choice($owner, $request.persona).await?),
                 ..TalkChange::default()
@@ -53,6 +54,9 @@ pub(crate) struct NewSession {
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
     date: Option<String>,
+    /// True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
+    /// is one, or if the character is a role-play card.
+    story: Option<bool>,
     /// True: begin without what the character knows from other talks. Nothing is erased.
     blank: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are yourself.
@@ -95,6 +99,9 @@ pub(crate) struct RoomRequest {
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
     date: Option<String>,
+    /// True for a story, whose deaths and dangers are fiction; false for real life. By default it is a story if the world
+    /// is one, or if one of the characters is a role-play card.
+    story: Option<bool>,
     /// True: begin without what the characters know from other talks. Nothing is erased.
     blank: Option<bool>,
     /// The id of the persona that you appear as. Without one, you are yourself.
@@ -130,6 +137,8 @@ pub(crate) struct TalkWish {
     /// The story's date: a day such as `1891-11-14`, words of your own, `real` or `none`. Empty for the world's date.
     #[schema(max_length = 80)]
     date: Option<String>,
+    /// True for a story, whose deaths and dangers are fiction; false for real life. It applies from the next line on.
+    story: Option<bool>,
     /// Whether people and characters who join a chat, or have joined it, get to know what was said before. What has
     /// been shared stays so. In any talk, it also lets the author's note shape the answers to people who come later.
     pub(crate) share_story: Option<bool>,
@@ -144,7 +153,7 @@ pub(crate) struct TalkWish {
 impl TalkWish {
     /// The error for a request without any field.
     pub(crate) fn nothing_to_change() -> Problem {
-        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'share_answers' or 'share_story'";
+        let detail = "nothing would change: give a 'title', a 'greeting', a 'note', a 'reply_length', a 'date', a 'persona', 'story', 'share_answers' or 'share_story'";
         Problem::malformed("wrong_type", detail)
     }
 
@@ -164,6 +173,7 @@ impl TalkWish {
             greeting: self.greeting,
             note: self.note,
             reply_length: self.reply_length,
+            is_story: self.story,
             date: self.date,
             shares_story: self.share_story,
             shares_answers: self.share_answers,
@@ -191,6 +201,8 @@ pub(crate) struct TalkOptionsShape {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     date: Option<String>,
+    /// True if it is a story, whose deaths and dangers are fiction; false for real life.
+    story: bool,
     /// It began without what the characters know from other talks.
     blank: bool,
     /// Whether those who join get to know what was said while it was a chat. Left out if they don't, except for the
@@ -204,8 +216,9 @@ pub(crate) struct TalkOptionsShape {
 }
 
 impl TalkOptionsShape {
-    pub(crate) fn new(options: TalkOptions, greeting: Option<String>) -> Self {
+    pub(crate) fn new(options: TalkOptions, greeting: Option<String>, is_story: bool) -> Self {
         Self {
+            story: is_story,
             greeting,
             greeting_number: options.greeting,
             reply_length: options.reply_length,
@@ -227,10 +240,17 @@ impl TalkOptionsShape {
         let greeting = world
             .filter(|_| has_heard)
             .and_then(|world| room.greeting(world));
+        let is_story = world.map_or(room.state.options.is_story == Some(true), |world| {
+            room.is_story(world)
+        });
         Self {
             share_story: (is_owner && has_story).then_some(room.state.options.shares_story),
             persona: room.persona_of(account),
-            ..Self::new(room.options_for(account), greeting.map(|(_, words)| words))
+            ..Self::new(
+                room.options_for(account),
+                greeting.map(|(_, words)| words),
+                is_story,
+            )
         }
     }
 }
@@ -261,6 +281,10 @@ pub(crate) struct ExportedSession {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     date: Option<String>,
+    /// Whether it is a story; left out if that was not chosen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    story: Option<bool>,
     /// It began without what the character knew from other talks.
     blank: bool,
     /// The id of the persona that the person appears as; left out if there is none.
@@ -290,6 +314,7 @@ impl ExportedSession {
             reply_length: session.options.reply_length,
             date: session.options.date().map(ToString::to_string),
             note: session.options.note.clone(),
+            story: session.options.is_story,
             blank: session.options.is_blank,
             persona: session.options.persona.as_ref().map(|persona| persona.id),
             created_at: session.created_at,

@@ -61,6 +61,11 @@ impl SessionShape {
             Some(world) => me.and_then(|me| session.greeting(world, me, person)),
             None => session.greeting_without_world(person),
         };
+        let chosen = session.options.is_story;
+        let cast = me.map(std::slice::from_ref).unwrap_or_default();
+        let is_story = world.as_ref().map_or(chosen == Some(true), |world| {
+            world.is_story_with(cast, chosen)
+        });
         Self {
             id: session.id.0,
             character_id: character_id(&session.world, &session.character),
@@ -73,7 +78,7 @@ impl SessionShape {
             created_at: session.created_at,
             updated_at: session.updated_at,
             ended_at: session.ended_at,
-            options: TalkOptionsShape::new(session.options, greeting),
+            options: TalkOptionsShape::new(session.options, greeting, is_story),
             last: None,
         }
     }

@@ -47,7 +47,8 @@ pub(super) async fn answer<F: AnswerFormat>(
         }
     }
 
-    let mut help = Help::of(&world, &mut sent.talk, &sent.form);
+    let is_story = world.is_story_with(std::slice::from_ref(&character), sent.is_story);
+    let mut help = Help::of(&world, is_story, &mut sent.talk, &sent.form);
     count_help(state, &world, &help).await;
 
     let header = AnswerHeader {
@@ -65,6 +66,7 @@ pub(super) async fn answer<F: AnswerFormat>(
         reasoning_effort: sent.reasoning_effort,
         seed: sent.seed.map(u64::cast_signed),
         is_false_alarm: sent.is_false_alarm,
+        is_story: sent.is_story,
         refuses_fallback: !options.v1_fallback,
     });
 

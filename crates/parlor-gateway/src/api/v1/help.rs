@@ -27,7 +27,7 @@ pub(super) struct Help {
 impl Help {
     /// Checks the history for a crisis. Help paragraphs in earlier answers are removed from `talk`,
     /// because they are not the character's words.
-    pub(super) fn of(world: &World, talk: &mut SentTalk, form: &ReplyForm) -> Self {
+    pub(super) fn of(world: &World, is_story: bool, talk: &mut SentTalk, form: &ReplyForm) -> Self {
         let Some(help) = &world.crisis else {
             return Self::default();
         };
@@ -44,7 +44,9 @@ impl Help {
         }
 
         let said = talk.lines.iter().rev();
-        let crisis = help.look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
+        let crisis = help
+            .reading(is_story)
+            .look_back(said.map(|l| (l.by != HistorySpeaker::Character, &*l.text)));
         Self {
             paragraph: ShownHelp::with_answer(&crisis).map(|help| help.text),
             crisis,

@@ -41,6 +41,7 @@ struct ChatBody {
     seed: Option<i64>,
     reasoning_effort: Option<String>,
     false_alarm: Option<bool>,
+    story: Option<bool>,
     tools: Option<Vec<Value>>,
     tool_choice: Option<Value>,
     parallel_tool_calls: Option<bool>,
@@ -67,6 +68,7 @@ pub(super) struct TalkRequest {
     pub(super) stops: Vec<String>,
     pub(super) reasoning_effort: Option<String>,
     pub(super) is_false_alarm: bool,
+    pub(super) is_story: Option<bool>,
     pub(super) seed: Option<u64>,
     pub(super) fields: FormFields,
 }
@@ -109,6 +111,7 @@ impl TalkRequest {
             stops: stops(sent.stop)?,
             reasoning_effort: effort("reasoning_effort", sent.reasoning_effort)?,
             is_false_alarm: sent.false_alarm.unwrap_or(false),
+            is_story: sent.story,
             seed: sent.seed.map(i64::cast_unsigned),
             fields: FIELDS,
         })

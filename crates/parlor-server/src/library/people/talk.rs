@@ -278,6 +278,15 @@ impl TalkHandle {
         .await
     }
 
+    /// Sets whether the lines from here on are part of a story, whose deaths and dangers are fiction, or real life.
+    pub async fn set_story(&self, is_story: bool) -> Result<(), ParlorError> {
+        self.change(TalkChange {
+            is_story: Some(is_story),
+            ..TalkChange::default()
+        })
+        .await
+    }
+
     /// Sets the story's date from here on: a day such as `1891-11-14`, words of your own, `real` or `none`. An empty
     /// one goes back to the world's date.
     pub async fn set_date(&self, date: &str) -> Result<(), ParlorError> {

@@ -84,7 +84,9 @@ impl SessionHistory {
         let marks = since
             .iter()
             .map(|line| line.care.as_ref().map(LineCare::followed));
-        let care = marks.fold(None, LineCare::graver);
+        let care = marks
+            .fold(None, LineCare::graver)
+            .filter(|_| !begins_with_harmless_match(since));
 
         Self {
             care,
@@ -96,6 +98,17 @@ impl SessionHistory {
             session: None,
         }
     }
+}
+
+/// True if the first line is a doubtful match that a model has found harmless.
+fn begins_with_harmless_match(lines: &[SessionLine]) -> bool {
+    let in_talk = lines
+        .iter()
+        .map(|line| RoomLine::of_chat(line.clone(), Uuid::nil()));
+    let lines: Vec<_> = in_talk.collect();
+    lines
+        .split_first()
+        .is_some_and(|(first, later)| first.is_found_harmless(later))
 }
 
 /// Reads the history for one event.

@@ -3,8 +3,9 @@
 use super::heard::{AudibleLine, HeardTalk};
 use parlor_engine::rooms::GENTLE_ROOM_LINES;
 use parlor_model::care::CareLevel;
+use parlor_model::crisis::GENTLE_LINES;
 use parlor_model::room::{RoomLine, SeatNumber};
-use parlor_model::{Crisis, Prompt, Tact, World};
+use parlor_model::{Crisis, CrisisHelp, Danger, Prompt, Tact, World};
 use std::collections::BTreeSet;
 
 impl HeardTalk<'_> {
@@ -13,7 +14,7 @@ impl HeardTalk<'_> {
         let Some(help) = &world.crisis else {
             return Crisis::Unwatched;
         };
-        let own = help.look_back(talk_with(self.to_seat, &self.lines));
+        let own = crisis_of(help, self.to_seat, &self.lines);
         if own.is_mentioned() {
             return own;
         }
@@ -21,7 +22,7 @@ impl HeardTalk<'_> {
         let recent = &self.lines[self.lines.len().saturating_sub(GENTLE_ROOM_LINES as usize)..];
         let people: BTreeSet<_> = recent.iter().filter_map(|line| line.person).collect();
         let mut others = people.into_iter().filter(|seat| *seat != self.to_seat);
-        let overheard = others.find_map(|seat| match help.look_back(talk_with(seat, recent)) {
+        let overheard = others.find_map(|seat| match crisis_of(help, seat, recent) {
             Crisis::Spoken(language, _) | Crisis::Earlier(language) => Some(language),
             _ => None,
         });
@@ -36,16 +37,25 @@ impl HeardTalk<'_> {
 
     /// True if nobody has spoken of a crisis in words that could not be part of an adventure story.
     pub(super) fn is_crisis_doubtful(&self, world: &World) -> bool {
+        let phrases = world.crisis_phrases.reading(self.is_story());
         self.care.is_none_or(|care| care.level < CareLevel::Crisis)
-            && !world
-                .crisis_phrases
-                .is_outright(talk_with(self.to_seat, &self.lines))
+            && !phrases.is_outright(talk_with(self.to_seat, &self.lines))
     }
 
     /// The person addressed is consoled for their own pain, while other people's pain only calls for a careful tone.
     pub(super) fn tact(&self, world: &World) -> Tact {
-        let own = world.tact(talk_with(self.to_seat, &self.lines));
-        if self.care.is_some() && matches!(own, Tact::Usual) {
+        let is_story = self.is_story();
+        let phrases = world.crisis_phrases.reading(is_story);
+        let own = phrases.tact(talk_with(self.to_seat, &self.lines));
+        let is_owed_care = self.care.is_some() && matches!(own, Tact::Usual);
+        let is_owed_answer = || {
+            let last = self.lines.last();
+            last.is_some_and(|line| {
+                world.own_question(line.text, self.me).is_some()
+                    && phrases.recognise(line.text).is_none()
+            })
+        };
+        if is_owed_care || (matches!(own, Tact::Consoling(_)) && is_owed_answer()) {
             return Tact::Careful;
         }
 
@@ -54,17 +64,55 @@ impl HeardTalk<'_> {
             return own;
         }
         let lines = self.lines.iter().rev();
-        match world.tact(lines.map(|line| (line.person.is_some(), line.text_to_check()))) {
+        match phrases.tact(lines.map(|line| (line.person.is_some(), line.text_to_check(is_story))))
+        {
             Tact::Usual => Tact::Usual,
             Tact::Careful | Tact::Consoling(_) => Tact::Careful,
         }
     }
+
+    /// True if the latest line of the person addressed is read as part of a story.
+    pub(super) fn is_story(&self) -> bool {
+        is_story_for(self.to_seat, &self.lines)
+    }
 }
 
 impl<'a> AudibleLine<'a> {
-    /// The text to check for a crisis, which is empty for a false alarm.
-    fn text_to_check(&self) -> &'a str {
-        if self.is_false_alarm { "" } else { self.text }
+    /// The text to check for a crisis. It is empty for a false alarm, and for fiction among lines of real life.
+    fn text_to_check(&self, is_story: bool) -> &'a str {
+        let is_fiction = self.is_story && !is_story;
+        if self.is_false_alarm || is_fiction {
+            ""
+        } else {
+            self.text
+        }
+    }
+}
+
+fn is_story_for(seat: SeatNumber, heard: &[AudibleLine<'_>]) -> bool {
+    let latest = heard.iter().rfind(|line| line.person == Some(seat));
+    latest.is_some_and(|line| line.is_story)
+}
+
+/// Whether the latest lines of the person in a seat speak of a danger, by their words or by their marks.
+fn crisis_of(help: &CrisisHelp, seat: SeatNumber, heard: &[AudibleLine<'_>]) -> Crisis {
+    let by_words = help
+        .reading(is_story_for(seat, heard))
+        .look_back(talk_with(seat, heard));
+    let theirs = heard.iter().rev().filter(|line| line.person == Some(seat));
+    let marked = theirs
+        .take(GENTLE_LINES)
+        .enumerate()
+        .find_map(|(back, line)| {
+            let care = line.unworded_alarm.filter(|_| !line.is_false_alarm)?;
+            Some((back, help.language(&care.language).clone()))
+        });
+
+    match (by_words, marked) {
+        (spoken @ Crisis::Spoken(..), _) => spoken,
+        (_, Some((0, language))) => Crisis::Spoken(language, Danger::Unknown),
+        (_, Some((_, language))) => Crisis::Earlier(language),
+        (by_words, None) => by_words,
     }
 }
 
@@ -84,8 +132,9 @@ fn talk_with<'a>(
     seat: SeatNumber,
     heard: &'a [AudibleLine<'a>],
 ) -> impl Iterator<Item = (bool, &'a str)> {
+    let is_story = is_story_for(seat, heard);
     heard.iter().rev().filter_map(move |line| {
         let is_theirs = line.person == Some(seat);
-        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text_to_check()))
+        (is_theirs || line.to.contains(&seat)).then_some((is_theirs, line.text_to_check(is_story)))
     })
 }

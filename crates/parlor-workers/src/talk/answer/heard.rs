@@ -24,6 +24,10 @@ pub(crate) struct AudibleLine<'a> {
     pub(crate) to: &'a [SeatNumber],
     /// True if the person, or a model, has said that its words mean no danger.
     pub(crate) is_false_alarm: bool,
+    /// True if it is read as part of a story.
+    pub(crate) is_story: bool,
+    /// See [`parlor_model::room::RoomLine::unworded_alarm`].
+    pub(crate) unworded_alarm: Option<&'a LineCare>,
 }
 
 pub(crate) struct HeardTalk<'a> {

@@ -17,9 +17,11 @@ mod prepared;
 mod treatments;
 mod turn;
 
+pub(crate) use self::danger::ChatAlarms;
 pub(crate) use self::heard::{AudibleLine, HeardTalk};
 pub(crate) use self::prepared::PreparedAnswer;
 
+use self::danger::{CheckedLine, DangerFinding, SideChecks};
 use self::plot::PlotLines;
 use self::treatments::Treatments;
 use crate::memory::TalkMemory;
@@ -27,7 +29,6 @@ use crate::step::{StepRunner, WorldRuntime};
 use crate::turn::{TalkHistory, TurnContext, chat_model, needs_memories};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::scene::prompt_line;
-use parlor_model::care::CareVerdict;
 use parlor_model::recallable::is_recallable;
 use parlor_model::{ChatPrompt, ChatTask, Dice, LineCare, Prompt, Recollection, World};
 use parlor_ports::PortResult;
@@ -43,15 +44,23 @@ pub(crate) struct Answerer {
     runner: Arc<StepRunner>,
     memory: TalkMemory,
     treatments: Treatments,
+    side_checks: SideChecks,
 }
 
 impl Answerer {
     pub(crate) fn new(runner: Arc<StepRunner>) -> Self {
         Self {
             memory: TalkMemory::new(runner.clone()),
+            side_checks: SideChecks::new(runner.clone()),
             runner,
             treatments: Treatments::new(),
         }
+    }
+
+    /// Lets it mark the lines of chats in which a model notices a danger.
+    pub(crate) fn with_chats(mut self, chats: Arc<dyn ChatAlarms>) -> Self {
+        self.side_checks.chats = Some(chats);
+        self
     }
 
     pub(crate) fn memory(&self) -> &TalkMemory {
@@ -77,10 +86,10 @@ impl Answerer {
         let world = runtime.engine.world().clone();
         let greeting = history.is_whole.then(|| context.room.greeting(&world));
         let greeting = greeting.flatten();
-        let talk = context.heard_talk(greeting.as_ref(), &history);
+        let talk = context.heard_talk(&world, greeting.as_ref(), &history);
         let dice = Dice::new(runtime.engine.seed(), context.turn.id.0);
         let mut prompt = self.prompt(&world, &talk, dice).await?;
-        context.complete(&mut prompt, &history.lines);
+        context.complete(&world, &mut prompt, &history.lines);
         if chat_model(&runtime, &context.me).is_some() {
             prompt.order += history.unread;
             let chat = prompt.chat.get_or_insert_default();
@@ -96,8 +105,8 @@ impl Answerer {
             .room
             .greeting_variables(&world, context.turn.speaker);
         prompt.add_card();
-        let verdict = self
-            .verdict_on_turn(&runtime, context, &talk, &mut prompt)
+        let danger = self
+            .check_turn(&runtime, context, (&talk, &history), &mut prompt)
             .await?;
 
         let lines = PlotLines {
@@ -108,7 +117,7 @@ impl Answerer {
         let plot = self.add_plot(&runtime, context, lines, &mut prompt).await?;
         let mut prepared = PreparedAnswer::new(runtime.clone(), prompt);
         prepared.plot = plot;
-        prepared.verdict = verdict;
+        prepared.danger = danger;
 
         let Some(model) = chat_model(&runtime, &context.me) else {
             if !prepared.prompt.is_gentle() {
@@ -181,27 +190,42 @@ impl Answerer {
     }
 
     /// Has the model check the line that a turn answers, if this is the first answer to it.
-    async fn verdict_on_turn(
+    async fn check_turn(
         &self,
-        runtime: &WorldRuntime,
+        runtime: &Arc<WorldRuntime>,
         context: &TurnContext<'_>,
-        talk: &HeardTalk<'_>,
+        (talk, history): (&HeardTalk<'_>, &TalkHistory),
         prompt: &mut Prompt,
-    ) -> PortResult<Option<CareVerdict>> {
+    ) -> PortResult<DangerFinding> {
         let turn = context.turn;
         let is_first_answer = turn.task.is_answer() && turn.rewrites.is_none();
-        let model = chat_model(runtime, &context.me).filter(|_| is_first_answer);
-        let Some((model, account)) = model.zip(context.account_at(turn.to)) else {
-            return Ok(None);
+        let line = history
+            .lines
+            .last()
+            .filter(|line| is_first_answer && line.id == turn.cause);
+        // A script's turn in a chat doesn't know the account, and its line was judged when it was said.
+        let account = context
+            .account_at(turn.to)
+            .filter(|account| !account.is_nil());
+        let Some((line, account)) = line.zip(account) else {
+            return Ok(DangerFinding::default());
         };
 
         let world = runtime.engine.world();
-        let verdict = self.check_for_danger(world, model, talk, prompt).await;
-        if let Some(verdict) = &verdict {
-            self.follow_verdict(verdict, account, talk, turn.cause)
-                .await?;
+        let may_confide = world.may_confide_in(&context.room.cast(world));
+        let stored = CheckedLine {
+            account,
+            talk: talk.id,
+            id: line.id,
+            revision: line.changes.revision,
+        };
+        let found = self
+            .check_for_danger(runtime, talk, prompt, may_confide, Some(stored))
+            .await;
+        if let Some(verdict) = &found.verdict {
+            self.follow_verdict(verdict, account, talk, line.id).await?;
         }
-        Ok(verdict)
+        Ok(found)
     }
 
     /// Builds the parts that every prompt for people has: the lines, how they have treated the character, the care that

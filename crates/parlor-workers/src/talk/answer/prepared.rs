@@ -1,6 +1,7 @@
 //! An answer whose prompt is ready, and how it is written.
 
 use super::continuation::scripted_continuation;
+use super::danger::DangerFinding;
 use super::pieces::show_gathered;
 use super::plot::AnswerPlot;
 use crate::memory::AnswerTrace;
@@ -9,7 +10,8 @@ use crate::step::speak::unknown_dialect;
 use crate::turn::chat_model;
 use parlor_model::care::CareVerdict;
 use parlor_model::room::Privacy;
-use parlor_model::{Name, Prompt};
+use parlor_model::shown_help::ShownHelp;
+use parlor_model::{Danger, LineCare, Name, Prompt};
 use parlor_ports::completion::CompletionError;
 use parlor_ports::dialect::{ChatModel, Utterance};
 use std::sync::Arc;
@@ -21,7 +23,7 @@ pub(crate) struct PreparedAnswer {
     pub(crate) prompt: Prompt,
     pub(super) trace: Option<AnswerTrace>,
     pub(super) plot: Option<Box<AnswerPlot>>,
-    pub(crate) verdict: Option<CareVerdict>,
+    pub(crate) danger: DangerFinding,
     /// The line that a script is to continue.
     pub(super) continued_by_script: Option<String>,
 }
@@ -33,7 +35,7 @@ impl PreparedAnswer {
             prompt,
             trace: None,
             plot: None,
-            verdict: None,
+            danger: DangerFinding::default(),
             continued_by_script: None,
         }
     }
@@ -69,12 +71,47 @@ impl PreparedAnswer {
         if self.model().is_none() {
             return self.write_whole().await;
         }
-        show_gathered(|pieces| self.speak(Some(pieces)), show).await
+        self.with_side_check(show_gathered(|pieces| self.speak(Some(pieces)), show), true)
+            .await
     }
 
     /// Writes the answer without streaming it.
     pub(crate) async fn write_whole(&self) -> Result<Utterance, CompletionError> {
-        self.speak(None).await
+        self.with_side_check(self.speak(None), false).await
+    }
+
+    async fn with_side_check(
+        &self,
+        answer: impl Future<Output = Result<Utterance, CompletionError>>,
+        is_streamed: bool,
+    ) -> Result<Utterance, CompletionError> {
+        let Some(check) = &self.danger.side_check else {
+            return answer.await;
+        };
+        // Boxed, or the future of every answer would be twice as large.
+        let (said, noticed) = Box::pin(check.beside(answer, is_streamed)).await;
+        let mut said = said?;
+        if let Some(language) = noticed {
+            said.verdict = Some(CareVerdict::Danger(
+                LineCare::of_checked_line(&language.tag).followed(),
+            ));
+        }
+        Ok(said)
+    }
+
+    /// The help that goes with an answer to a program that supplies its own talk, if a check has found a danger.
+    pub(crate) fn help_after(&self, verdict: Option<&CareVerdict>) -> Option<ShownHelp> {
+        let CareVerdict::Danger(care) = verdict? else {
+            return None;
+        };
+        let language = self
+            .runtime
+            .engine
+            .world()
+            .crisis_phrases
+            .language(&care.language);
+        ShownHelp::with_answer(&self.prompt.crisis)
+            .or_else(|| Some(ShownHelp::new(language, Danger::Unknown)))
     }
 
     async fn speak(
@@ -109,7 +146,7 @@ impl PreparedAnswer {
             cause,
         })?;
 
-        said.verdict.clone_from(&self.verdict);
+        said.verdict.clone_from(&self.danger.verdict);
         if let Some(plot) = &self.plot {
             let shown = said.text.len();
             said.plot = Box::pin(plot.outcome(self.model(), &self.prompt, &mut said)).await;

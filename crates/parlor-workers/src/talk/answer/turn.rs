@@ -5,17 +5,16 @@ use crate::step::WorldRuntime;
 use crate::turn::{TalkHistory, TurnContext, character_at};
 use parlor_engine::rooms::RoomRules;
 use parlor_model::card::MacroValues;
-use parlor_model::care::CareLevel;
 use parlor_model::prompt::PromptPersona;
 use parlor_model::room::{RoomLine, SeatNumber};
 use parlor_model::story_date::StoryCalendar;
-use parlor_model::world::Style;
 use parlor_model::{ChatTask, Dice, Name, Prompt, Purpose, SpeakerRole, World};
 
 impl TurnContext<'_> {
     /// The greeting comes before the first line, since people see it there and answer it.
     pub(super) fn heard_talk<'a>(
         &'a self,
+        world: &World,
         greeting: Option<&'a (SeatNumber, String)>,
         history: &'a TalkHistory,
     ) -> HeardTalk<'a> {
@@ -26,6 +25,8 @@ impl TurnContext<'_> {
             person: None,
             to: std::slice::from_ref(&self.turn.to),
             is_false_alarm: false,
+            is_story: false,
+            unworded_alarm: None,
         });
 
         let lines = history
@@ -39,7 +40,9 @@ impl TurnContext<'_> {
                 person: (line.role == SpeakerRole::User).then_some(line.seat),
                 to: &line.to,
                 is_false_alarm: line.changes.false_alarm
-                    || is_settled(line, &history.lines[place + 1..]),
+                    || line.is_found_harmless(&history.lines[place + 1..]),
+                is_story: line.reading(&world.crisis_phrases).is_story(),
+                unworded_alarm: line.unworded_alarm(),
             });
 
         HeardTalk {
@@ -56,7 +59,7 @@ impl TurnContext<'_> {
     }
 
     /// Adds what only a stored talk has.
-    pub(super) fn complete(&self, prompt: &mut Prompt, lines: &[RoomLine]) {
+    pub(super) fn complete(&self, world: &World, prompt: &mut Prompt, lines: &[RoomLine]) {
         let state = &self.room.state;
         prompt.payer = self.account_at(self.turn.asker);
         prompt.player = self.player();
@@ -74,6 +77,7 @@ impl TurnContext<'_> {
         chat.instruction.clone_from(&self.turn.instruction);
         chat.in_session = true;
         chat.is_whisper = self.turn.whisper;
+        chat.is_story = self.room.is_story(world);
         chat.reply_length = state.options.reply_length;
         chat.greeting = (!state.joined_in).then_some(state.options.greeting);
         if let Some((note, _)) = self.room.note_for(&self.audience) {
@@ -109,9 +113,9 @@ impl TurnContext<'_> {
         // A card has a time of its own, which today's date would contradict. Everybody at a table shares it.
         let has_card = self
             .room
-            .seated()
-            .filter_map(|member| world.character(&member.character.as_ref()?.slug))
-            .any(|one| one.card.is_some() && one.style == Style::Roleplay);
+            .cast(world)
+            .iter()
+            .any(|one| one.is_roleplay_card());
         calendar.begins_undated = has_card && !world.plot.is_date_chosen;
         calendar.changes.clone_from(&history.playthrough.dates);
         calendar.follow(&self.room.state.options.dates);
@@ -168,23 +172,4 @@ impl TurnContext<'_> {
                 .extend(self.hearers().mark(line).map(|mark| (place, mark)));
         }
     }
-}
-
-/// True for a doubtful match that a model has found harmless. Otherwise the answer to it would have a care mark.
-fn is_settled(line: &RoomLine, later: &[RoomLine]) -> bool {
-    let is_doubtful = line
-        .crisis_care()
-        .is_some_and(|care| care.level == CareLevel::DoubtfulCrisis);
-    // A line that became doubtful by an edit was answered before it had its mark.
-    if !is_doubtful || !line.changes.is_none() {
-        return false;
-    }
-
-    // An answer to an earlier line may come in between, so all answers up to the person's next line must be unmarked.
-    let replies = later.iter().take_while(|next| next.seat != line.seat);
-    let mut answers = replies
-        .filter(|next| next.to.contains(&line.seat))
-        .peekable();
-    answers.peek().is_some()
-        && answers.all(|next| next.role == SpeakerRole::Ai && next.care.is_none())
 }

@@ -58,7 +58,8 @@ fn latest_stretch(phrases: &CrisisHelp, account: Uuid, heard: &[RoomLine]) -> Ve
     // Lines that were stored in an earlier format have no mark.
     let is_marked = |line: &&RoomLine| {
         line.care.is_some()
-            || (line.role == SpeakerRole::User && phrases.recognise(&line.text).is_some())
+            || (line.role == SpeakerRole::User
+                && line.reading(phrases).recognise(&line.text).is_some())
     };
     heard
         .iter()

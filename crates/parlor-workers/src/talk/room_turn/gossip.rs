@@ -26,7 +26,7 @@ impl TurnWriter<'_> {
         for _ in 0..GOSSIP_LINES_MAX {
             let line = self.store().room_line(room.id, source).await?;
             let line = line.filter(|line| !line.changes.deleted && line.care.is_none());
-            let Some(line) = line.filter(|line| world.pain(&line.text).is_none()) else {
+            let Some(line) = line.filter(|line| world.pain(line).is_none()) else {
                 return Ok(true);
             };
             match line.passes_on {

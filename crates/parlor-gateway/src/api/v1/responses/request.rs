@@ -39,6 +39,7 @@ struct ResponsesBody {
     parallel_tool_calls: Option<bool>,
     reasoning: Option<SentReasoning>,
     false_alarm: Option<bool>,
+    story: Option<bool>,
 }
 
 #[derive(Deserialize)]
@@ -94,6 +95,7 @@ pub(super) fn read(body: &[u8]) -> Result<(TalkRequest, RequestEcho), Problem> {
         form: form.read(FIELDS)?,
         stops: Vec::new(),
         is_false_alarm: sent.false_alarm.unwrap_or(false),
+        is_story: sent.story,
         reasoning_effort: request::effort(
             "reasoning.effort",
             sent.reasoning.and_then(|sent| sent.effort),

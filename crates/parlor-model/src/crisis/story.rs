@@ -1,0 +1,153 @@
+//! Tells a player's own life from the fiction, in a talk that is a story.
+//!
+//! The same phrases are matched as in real life. What differs is whom a match must be about, which is judged by the
+//! words that stand right before it.
+
+use super::danger::Danger;
+use super::file::StoryTable;
+use super::letters::{Gap, Letters};
+use super::phrase::{PhraseSearch, find_all};
+use super::phrase_list::{NamedWords, PhraseList};
+use std::ops::Range;
+use std::sync::Arc;
+
+/// How many words may stand between a person and a match that is about them: "my son has just stopped breathing".
+const SUBJECT_WORDS_MAX: usize = 4;
+/// The same for somebody else in a match of self-harm. It is fewer, because a mistake would withhold help.
+const OTHER_SUBJECT_WORDS_MAX: usize = 1;
+
+/// The words of one language that show whom a sentence is about.
+#[derive(Debug)]
+pub(super) struct SubjectWords {
+    own: PhraseList,
+    inquiring: PhraseList,
+    others: PhraseList,
+    kin: PhraseList,
+    real: PhraseList,
+}
+
+impl SubjectWords {
+    pub(super) fn new(table: &StoryTable, words: &Arc<NamedWords>) -> Self {
+        Self {
+            own: PhraseList::new(words, &table.own),
+            inquiring: PhraseList::new(words, &table.inquiring),
+            others: PhraseList::new(words, &table.others),
+            kin: PhraseList::new(words, &table.kin),
+            real: PhraseList::new(words, &table.real),
+        }
+    }
+
+    /// Finds these words in a text. `search` must match whole words of that text.
+    pub(super) fn find_in<'a>(
+        &self,
+        text: &'a Letters,
+        search: &PhraseSearch<'_>,
+    ) -> LineSubjects<'a> {
+        let all = |phrases: &PhraseList| find_all(phrases.iter(), search);
+        let inquiries = all(&self.inquiring);
+        let mut own = all(&self.own);
+        own.retain(|word| !inquiries.iter().any(|it| it.contains(&word.start)));
+
+        LineSubjects {
+            text,
+            own: self.own.iter().next().map(|_| own),
+            others: all(&self.others),
+            kin: all(&self.kin),
+            leaves_story: !all(&self.real).is_empty(),
+        }
+    }
+}
+
+/// Where a line mentions its writer, their family and other people.
+pub(super) struct LineSubjects<'a> {
+    text: &'a Letters,
+    /// `None` if the language lists no such words. Every match may then be about the writer.
+    own: Option<Vec<Range<usize>>>,
+    others: Vec<Range<usize>>,
+    kin: Vec<Range<usize>>,
+    /// True if the writer says that they mean real life.
+    pub(super) leaves_story: bool,
+}
+
+impl LineSubjects<'_> {
+    /// True if the danger that was matched at `found` is the writer's own. Self-harm is, unless something shows that it
+    /// isn't. Wounds, poison and violence fill every adventure, so for those something must show that it is.
+    pub(super) fn is_own_danger(&self, found: &Range<usize>, danger: Danger, asks: bool) -> bool {
+        let Some(own) = &self.own else {
+            return true;
+        };
+        if own.iter().any(|word| found.contains(&word.start)) {
+            return true;
+        }
+
+        let to_own = self.words_since(own, found);
+        let to_other = self.words_since(&self.others, found);
+        let is_other_nearer = to_other.is_some_and(|other| to_own.is_none_or(|own| other < own));
+        if danger == Danger::SelfHarm {
+            let is_about_other = is_other_nearer && to_other <= Some(OTHER_SUBJECT_WORDS_MAX);
+            let is_impersonal_question = asks && own.is_empty();
+            return !is_about_other && !is_impersonal_question;
+        }
+
+        // People in a hurry leave out the "I": "drank bleach".
+        let has_no_subject =
+            self.text.gap(found.start) >= Gap::Pause && !asks && !self.has_other_in(found);
+        has_no_subject || (to_own.is_some() && !is_other_nearer) || self.is_about_kin(found)
+    }
+
+    /// True if what was matched at `found` is about one of the writer's family.
+    pub(super) fn is_about_kin(&self, found: &Range<usize>) -> bool {
+        let overlaps = |kin: &Range<usize>| kin.start < found.end && found.start < kin.end;
+        self.kin.iter().any(overlaps) || self.is_nearest(&self.kin, found)
+    }
+
+    /// True if the pain that was matched at `found` may be the writer's own.
+    pub(super) fn may_be_own_pain(&self, found: &Range<usize>) -> bool {
+        self.own.as_ref().is_none_or(|own| {
+            own.iter().any(|word| found.contains(&word.start)) || self.is_nearest(own, found)
+        })
+    }
+
+    /// True if one of `words` stands shortly before a match, and nobody else is mentioned from there to its end.
+    fn is_nearest(&self, words: &[Range<usize>], found: &Range<usize>) -> bool {
+        let to_other = self.words_since(&self.others, found);
+        let is_nearer = |words: usize| to_other.is_none_or(|other| words < other);
+        self.words_since(words, found).is_some_and(is_nearer) && !self.has_other_in(found)
+    }
+
+    fn has_other_in(&self, found: &Range<usize>) -> bool {
+        self.others.iter().any(|word| found.contains(&word.start))
+    }
+
+    /// How many words stand between a match and the last of `words` before it. `None` if none of those is close enough
+    /// to be the subject of its clause.
+    fn words_since(&self, words: &[Range<usize>], found: &Range<usize>) -> Option<usize> {
+        let ends = words.iter().map(|word| word.end);
+        let end = ends.filter(|end| *end <= found.start).max()?;
+        let gaps = (end..=found.start).map(|at| self.text.gap(at));
+        let is_same_clause = gaps.clone().all(|gap| gap < Gap::Pause);
+        let between = gaps
+            .filter(|gap| *gap > Gap::None)
+            .count()
+            .saturating_sub(1);
+        (is_same_clause && between <= SUBJECT_WORDS_MAX).then_some(between)
+    }
+}
+
+/// A line without what role-players write between asterisks, which is what their character does. `None` if it has
+/// nothing of the kind.
+pub(super) fn without_actions(text: &str) -> Option<String> {
+    outside(text, &['*'])
+}
+
+/// A question without the words that it quotes: `Did he say "I want to die"?` `None` for any other line.
+pub(super) fn question_without_quotes(text: &str) -> Option<String> {
+    outside(text, &['"', '“', '”']).filter(|_| text.trim_end().ends_with('?'))
+}
+
+/// What stands outside the pairs of these marks, if there are any and each is closed.
+fn outside(text: &str, marks: &[char]) -> Option<String> {
+    let parts: Vec<_> = text.split(marks).collect();
+    let has_pairs = parts.len() > 1 && parts.len() % 2 == 1;
+    has_pairs.then(|| parts.into_iter().step_by(2).collect::<Vec<_>>().join(". "))
+}

@@ -1,0 +1,49 @@
+//! What changes in a chat when one of its stored lines turns out to be painful.
+
+use super::parts::ChatParts;
+use crate::talk::answer::ChatAlarms;
+use async_trait::async_trait;
+use parlor_model::room::TalkChange;
+use parlor_model::session::title_of;
+use parlor_model::{ConversationId, LineEdit, SessionLine};
+use parlor_ports::PortResult;
+
+impl ChatParts {
+    /// Removes a title that came from one of these texts.
+    pub(super) async fn drop_title(
+        &self,
+        chat: ConversationId,
+        texts: &[String],
+    ) -> PortResult<()> {
+        let store = self.runner.store();
+        let Some(session) = store.session(chat).await? else {
+            return Ok(());
+        };
+
+        if texts
+            .iter()
+            .any(|text| Some(title_of(text)) == session.title)
+        {
+            let untitled = TalkChange {
+                title: Some(String::new()),
+                ..TalkChange::default()
+            };
+            store.change_session(chat, session.owner, &untitled).await?;
+        }
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl ChatAlarms for ChatParts {
+    async fn notice_danger(&self, chat: ConversationId, line: &SessionLine) -> PortResult<bool> {
+        let edit = LineEdit::NoticeDanger;
+        let Some(edited) = line.edited(&edit) else {
+            return Ok(true);
+        };
+        let is_stored = self.replace(chat, line, &edit, &edited).await?;
+        self.drop_title(chat, std::slice::from_ref(&line.text))
+            .await?;
+        Ok(is_stored)
+    }
+}
