@@ -122,6 +122,28 @@ test('help is available on request, and an alarm can be dismissed', async () => 
   await page.context().close();
 });
 
+test('a talk becomes a story in its sheet, and is marked as one', async () => {
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  const mark = page.getByTitle('What happens in this talk is fiction');
+  assert.equal(await mark.count(), 0);
+
+  await page.getByRole('button', { name: 'This talk' }).click();
+  await page.getByLabel('Story or real life').selectOption('A story');
+  await press(page, 'Save');
+  await mark.waitFor();
+  replies.push('Then we ride.');
+  await say(page, 'The old king died at dawn.');
+  await answered(page, 1);
+  assert.match(asked, /This talk is a story/);
+  assert.doesNotMatch(asked, /painful/);
+
+  await page.reload();
+  await mark.waitFor();
+  assert.deepEqual(await faultsOf(page, 'story'), []);
+  await page.context().close();
+});
+
 test('a line sent during an answer gets its help note at once, is shown below that answer, and is stored even if its speaker leaves', async () => {
   const page = await newcomer(browser, server);
   await sitDown(page);

@@ -152,6 +152,8 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await checkSizes(page, 'model-bad-key');
   await trouble.getByRole('button', { name: 'Change the model' }).click();
 
+  await page.getByText(/tokens a line, or about \$[\d.]+ for 100 lines/).waitFor();
+  await page.getByRole('switch', { name: 'Have the model check every line' }).check();
   await page.getByLabel('Context size').fill('4k');
   await press(page, 'Save the limits');
   await page.getByRole('alert').filter({ hasText: 'enter a whole number from 1,024' }).waitFor();
@@ -164,7 +166,7 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await press(page, 'Save the limits');
   await page.getByText('at most 8,192').waitFor();
   const { values } = await server.get('/api/model/limits');
-  assert.deepEqual([values.contextTokensMax, values.callsPerDayMax], [null, 50]);
+  assert.deepEqual([values.contextTokensMax, values.callsPerDayMax, values.checkEveryLine], [null, 50, true]);
   assert.deepEqual(page.faults, []);
 });
 

@@ -39,6 +39,9 @@ export function companyOf(talk: AnyTalk): Company {
 /** Null for a chat that has not begun. */
 export const idOf = (talk: AnyTalk): string | null => (talk instanceof ChatTalk ? talk.session : talk.id);
 
+/** Whether the talk is a story rather than real life. A chat that has not begun will be what its character says. */
+export const isStory = (talk: AnyTalk, { character }: Company): boolean => talk.details?.story ?? character?.story ?? false;
+
 /**
  * All greetings that the talk could open with, which are those of its first character. There are
  * none if the user joined an ongoing conversation.

@@ -3,6 +3,7 @@ import { formatDate, parseDate } from './details';
 import { parse } from './frames';
 import { audienceInShort, lineOf, lineOfHash, merged, renamed, type Seating, type TalkLine, updated } from './lines';
 import { linked } from './links';
+import { helpBelow } from './notes';
 import { asBegun, saidSince } from './overtaking';
 import type { Member } from './rooms';
 import { acrossSeam } from './seam';
@@ -126,6 +127,15 @@ describe('searching', () => {
 });
 
 describe('help', () => {
+  it('stands below the answers to its line', () => {
+    const line = (id: string, role: 'user' | 'ai', help: string | null = null, isDeleted = false) => ({ id, role, help, isDeleted });
+    const lines = [line('1', 'user', 'a'), line('2', 'ai'), line('3', 'ai'), line('4', 'ai', null, true), line('5', 'user'), line('6', 'ai'), line('7', 'user', 'b')];
+    expect([...helpBelow(lines)]).toEqual([
+      ['3', 'a'],
+      ['7', 'b'],
+    ]);
+  });
+
   it('turns phone numbers and sites into links', () => {
     const hrefs = (text: string) => linked(text).flatMap(({ href }) => href ?? []);
     expect(hrefs('Call 988, 116 123 or 0800-0113, 24 hours a day; findahelpline.com has more.')).toEqual([

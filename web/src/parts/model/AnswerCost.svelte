@@ -1,16 +1,12 @@
 <script lang="ts">
-  import { type AnswerEstimate, type ConnectRequest, modelRequests } from '../../lib/model/requests';
+  import { inMoney } from '../../lib/model/limits';
+  import { type ConnectRequest, modelRequests } from '../../lib/model/requests';
 
   /** Shows what a typical answer of `candidate` takes, or else one of the model in use. */
   let { candidate }: { candidate?: ConnectRequest } = $props();
 
   const estimate = $derived(modelRequests.estimate(candidate));
   const grouped = (tokens: number): string => tokens.toLocaleString('en');
-
-  function inMoney(sum: number, currency: AnswerEstimate['currency']): string {
-    const digits = { maximumSignificantDigits: 2 };
-    return sum.toLocaleString('en', currency === null ? digits : { ...digits, style: 'currency', currency });
-  }
 </script>
 
 {#await estimate then { tokensIn, tokensInMax, tokensOut, cost, currency }}

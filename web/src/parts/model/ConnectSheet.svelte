@@ -91,7 +91,7 @@
         <LocalModels {connect} />
         <ProviderForm {status} {connect} {limitChanges} />
       {/if}
-      <LimitsForm onsaved={limitsSaved} />
+      <LimitsForm model={status.current?.model ?? null} onsaved={limitsSaved} />
     {:else if !failure}
       <p class="soft" role="status">One moment …</p>
     {/if}

@@ -1,9 +1,10 @@
 <script lang="ts">
   import { decimalOf, wholeNumberOf } from '../../lib/model/limits';
   import { type LimitState, type LimitValues, modelRequests, reasonOf } from '../../lib/model/requests';
+  import DangerCheck from './DangerCheck.svelte';
 
   /** The server's limits for the size and cost of answers. A field is saved as soon as it is left, so that none is lost. */
-  let { onsaved }: { onsaved: () => void } = $props();
+  let { model, onsaved }: { model: string | null; onsaved: () => void } = $props();
 
   const DAILY_MAX = 1_000_000_000_000;
   const FIELDS = [
@@ -30,7 +31,7 @@
 
   /** Returns the values of the fields, or else a sentence about the first one that is wrong. */
   function typedValues(): LimitValues | string {
-    const values: LimitValues = {};
+    const values: LimitValues = { checkEveryLine: limits?.values.checkEveryLine ?? null };
     for (const { name, label, min, max, read } of FIELDS) {
       const text = texts[name]?.trim() ?? '';
       const value = text === '' ? null : read(text);
@@ -61,8 +62,18 @@
     event.preventDefault();
     saving = saving.then(send);
   }
+
+  function saveCheck(checkEveryLine: boolean): Promise<void> {
+    const saved = saving.then(async () => {
+      limits = await modelRequests.changeLimits({ ...limits?.values, checkEveryLine });
+    });
+    // The switch shows the failure.
+    saving = saved.catch(() => undefined);
+    return saved;
+  }
 </script>
 
+{#if limits}<DangerCheck {limits} {model} save={saveCheck} />{/if}
 <form aria-labelledby="model-limits" onsubmit={save} onchange={save} oninput={() => (outcome = '')}>
   <h3 id="model-limits">Size and cost</h3>
   {#if limits}

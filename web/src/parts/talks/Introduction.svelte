@@ -1,4 +1,5 @@
 <script lang="ts">
+  import LifeBuoy from '@lucide/svelte/icons/life-buoy';
   import { casts } from '../../lib/casts.svelte';
   import { plainOf } from '../../lib/markdown/plain';
   import type { AnyTalk, Company } from '../../lib/talks/company';
@@ -39,6 +40,7 @@
     {advice}
     {#if talk.details?.blank}This talk began blank: nothing from other talks is recalled in it.{/if}
   </p>
+  <p class="soft note"><span class="buoy"><LifeBuoy size={15} aria-hidden="true" /></span> <i>Get help</i> lists helplines, for real emergencies and hard times.</p>
   {#if world?.model === null && world.takesModel}<ConnectButton />{/if}
 </li>
 <Greeting {talk} {company} />
@@ -49,6 +51,10 @@
 {/if}
 
 <style>
+  .buoy :global(svg) {
+    display: inline;
+    vertical-align: -0.15em;
+  }
   .introduction {
     display: grid;
     justify-items: center;

@@ -6,6 +6,7 @@
   import { router } from '../../lib/router.svelte';
   import type { AnyTalk, Company } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
+  import { helpBelow } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
   import { RoomTalk } from '../../lib/talks/room.svelte';
   import Confirm from '../Confirm.svelte';
@@ -45,8 +46,9 @@
   const characters = $derived(table?.members.filter(({ role }) => role === 'ai') ?? [company]);
   const onlyCharacter = $derived(characters.length === 1 ? (characters[0]?.name ?? null) : null);
   const last = $derived(asBegun(talk.lines, talk.overtakers).findLast(({ isDeleted, role }) => !isDeleted && role !== 'narrator'));
+  const helps = $derived(helpBelow(asBegun(talk.lines, talk.overtakers)));
   /** Only the latest alarm can be dismissed. */
-  const latestAlarm = $derived(talk.lines.findLast(({ help }) => help !== null)?.id);
+  const latestAlarm = $derived([...helps.keys()].at(-1));
   /** The server reports a problem only once, but a line keeps the mark that it was cut off. */
   const trouble = $derived(
     talk.trouble !== null ? { words: talk.trouble, state: talk.troubleState ?? '' }
@@ -128,7 +130,8 @@
     {#if isLastAnswer || opened === line.id}<LineTools {talk} {line} isOpen={opened === line.id} onwant={(what) => (wanted = { what, line })} />{/if}
   </Line>
   {#snippet dismissal()}<FalseAlarm {talk} />{/snippet}
-  {#if line.help}<li class="help"><HelpNote text={line.help} children={line.id === latestAlarm ? dismissal : undefined} /></li>{/if}
+  {@const help = helps.get(line.id)}
+  {#if help}<li class="help"><HelpNote text={help} children={line.id === latestAlarm ? dismissal : undefined} /></li>{/if}
 {/snippet}
 
 <Log bind:this={log} {talk}>

@@ -3,7 +3,7 @@
   import type { Snippet } from 'svelte';
   import { heading } from '../../lib/heading';
   import { to } from '../../lib/route';
-  import { standing, type AnyTalk, type Company } from '../../lib/talks/company';
+  import { isStory, standing, type AnyTalk, type Company } from '../../lib/talks/company';
   import TalkFace from './TalkFace.svelte';
 
   /** `children` are the buttons for the whole talk. */
@@ -27,7 +27,10 @@
   </svelte:element>
   <div class="titles">
     <h1 id="talk-title" use:heading title={company.title}><bdi>{company.title}</bdi></h1>
-    <p class="soft state {talk.state}" role="status">{standing(talk, company)}</p>
+    <div class="below">
+      {#if isStory(talk, company)}<span class="story" title="What happens in this talk is fiction">Story</span>{/if}
+      <p class="soft state {talk.state}" role="status">{standing(talk, company)}</p>
+    </div>
   </div>
   {@render children()}
   <button type="button" class="button small skip" onclick={() => document.getElementById('words')?.focus()}>Skip to the text box</button>
@@ -64,7 +67,21 @@
     font-size: var(--text-l);
     line-height: 1.25;
   }
+  .below {
+    display: flex;
+    align-items: baseline;
+    gap: var(--s2);
+  }
+  .story {
+    flex: none;
+    padding-inline: var(--s2);
+    border: 1px solid var(--line-strong);
+    border-radius: var(--round-m);
+    font-size: var(--text-xs);
+    line-height: 1.3;
+  }
   .state {
+    min-width: 0;
     font-size: var(--text-s);
     line-height: 1.3;
   }

@@ -2,7 +2,7 @@
   import { untrack } from 'svelte';
   import { describeError } from '../../lib/api/plain';
   import { ChatTalk } from '../../lib/talks/chat.svelte';
-  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { type AnyTalk, type Company, isStory } from '../../lib/talks/company';
   import { DATE_CHARS_MAX, type DetailChanges, formatDate, NOTE_CHARS_MAX, parseDate, TITLE_CHARS_MAX } from '../../lib/talks/details';
   import { talkList } from '../../lib/talks/list.svelte';
   import Sheet from '../Sheet.svelte';
@@ -19,12 +19,14 @@
     note: talk.details?.note ?? '',
     replyLength: talk.details?.reply_length ?? 'auto',
     date: talk.details?.date ?? '',
+    story: isStory(talk, company),
   }));
 
   let title = $state(before.title);
   let note = $state(before.note);
   let replyLength = $state(before.replyLength);
   let date = $state(parseDate(before.date));
+  let story = $state(before.story);
   let failure = $state<string | null>(null);
 
   async function save(event: SubmitEvent): Promise<void> {
@@ -33,6 +35,7 @@
     if (title !== before.title) changes.title = title;
     if (note !== before.note) changes.note = note;
     if (replyLength !== before.replyLength) changes.reply_length = replyLength;
+    if (story !== before.story) changes.story = story;
     if (formatDate(date) !== before.date) changes.date = formatDate(date);
 
     try {
@@ -57,6 +60,16 @@
       <textarea id="talk-note" class="field" dir="auto" rows="3" maxlength={NOTE_CHARS_MAX} placeholder="It is raining, and the last train has left." aria-describedby="talk-note-about" bind:value={note}></textarea>
       <p id="talk-note-about" class="soft">
         {company.world?.model === null ? 'The note needs a language model, and none is connected.' : 'Characters keep the note in mind for every answer, in this talk only.'}
+      </p>
+    </div>
+    <div>
+      <label class="label" for="talk-kind">Story or real life</label>
+      <select id="talk-kind" class="field" aria-describedby="talk-kind-about" bind:value={story}>
+        <option value={true}>A story</option>
+        <option value={false}>Real life</option>
+      </select>
+      <p id="talk-kind-about" class="soft">
+        {story ? 'Deaths and dangers count as fiction. Help still appears if somebody plainly says that they are in danger.' : 'Characters take grief and danger seriously, and help appears when somebody may need it.'}
       </p>
     </div>
     <div class="options">

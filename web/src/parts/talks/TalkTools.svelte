@@ -18,8 +18,8 @@
   const notebook = $derived(me.isGuest ? 'Memory' : 'Memory and check-ins');
 </script>
 
-<button type="button" class="icon-button" aria-label="Get help" title="Get help in an emergency or a crisis" onclick={() => (opened = 'help')}>
-  <LifeBuoy size={20} aria-hidden="true" />
+<button type="button" class="icon-button help" aria-label="Get help" title="Get help: helplines for real emergencies and hard times" onclick={() => (opened = 'help')}>
+  <LifeBuoy size={20} aria-hidden="true" /><span>Get help</span>
 </button>
 {#if acquaintance}
   <button type="button" class="icon-button" aria-label={notebook} title={notebook} onclick={() => (opened = 'acquaintance')}>
@@ -40,3 +40,21 @@
 {:else if opened === 'talk'}
   <TalkSheet {talk} {company} {onclose} />
 {/if}
+
+<style>
+  .help span {
+    display: none;
+  }
+  @media (width >= 75rem) {
+    .help {
+      grid-auto-flow: column;
+      gap: var(--s1);
+      width: auto;
+      padding-inline: var(--s2);
+      font-size: var(--text-s);
+    }
+    .help span {
+      display: inline;
+    }
+  }
+</style>
