@@ -18,6 +18,7 @@
 //! From format 16 on ulla has a persona with a picture, as which she sits in a room and in a chat that she imported.
 //! From format 17 on vera has a chat with a summary, dates and an earlier persona, and has restored one of two answers.
 //! From format 18 on wanda has an imported chat with a hidden line, and a greeting that shows the time in her zone.
+//! From format 19 on xenia has made her chat a story, and a model has noticed a danger in the second of her two lines.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -85,6 +86,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 18 {
         wandas_hidden_line_and_zone_are_kept(&api).await;
+    }
+    if number_of(format) >= 19 {
+        xenias_story_and_alarm_are_kept(&api).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -279,6 +283,20 @@ async fn wandas_hidden_line_and_zone_are_kept(api: &Api) {
     assert_eq!(
         wanda.get(api, &imported).await.expect(200)["items"][0]["withheld"],
         "hidden"
+    );
+}
+
+async fn xenias_story_and_alarm_are_kept(api: &Api) {
+    let xenia = signed_in(api, "xenia").await;
+    let chat = &xenia.get(api, "/me/sessions").await.expect(200)["items"][0];
+    assert_eq!(chat["story"], true);
+
+    let path = format!("/me/sessions/{}/messages", text(&chat["id"]));
+    let lines = &xenia.get(api, &path).await.expect(200)["items"];
+    assert_eq!(lines[0]["content"], "He has a knife!");
+    assert!(
+        lines[0]["help"].is_null() && lines[2]["help"].is_string(),
+        "{lines}"
     );
 }
 
