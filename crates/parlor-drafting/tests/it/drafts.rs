@@ -95,6 +95,10 @@ fn checked(text: &str) -> World {
             "{proof:?}"
         );
     }
+    assert!(
+        world.crisis_phrases.is_story(),
+        "its talks begin as stories"
+    );
     world
 }
 
