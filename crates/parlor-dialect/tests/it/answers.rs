@@ -327,7 +327,7 @@ fn a_script_soon_says_that_it_is_one_and_does_not_keep_saying_it() {
 }
 
 #[test]
-fn an_exact_question_of_the_world_gets_its_answer_whatever_its_clauses_are() {
+fn an_exact_question_with_a_comma_gets_its_answer() {
     let tables = "[answers]\nmar = [\"O mar.\"]\nlistening = [\"Diga.\"]\n[questions]\nmar = [\"Se pudesse, o que salvaria?\"]";
     let world = load(&format!("[world]\nname = \"w\"\n{tables}\n{CAST}")).unwrap();
     let said = talk(

@@ -12,7 +12,7 @@ use std::sync::Arc;
 /// How many earlier lines the model is shown.
 const SCENE_LINES: usize = 4;
 /// How many lines that a person wrote in a row are checked together.
-const UNANSWERED_LINES_MAX: usize = 4;
+const JOINED_LINES_MAX: usize = 4;
 /// How many of the person's latest lines are used to detect their language.
 const LANGUAGE_LINES: usize = 8;
 
@@ -97,7 +97,7 @@ impl DangerQuestion {
 impl<'a> HeardTalk<'a> {
     /// The lines of the person addressed with which the talk ends. One answer may cover several.
     pub(super) fn unanswered(&self) -> &[AudibleLine<'a>] {
-        let latest = self.lines.iter().rev().take(UNANSWERED_LINES_MAX);
+        let latest = self.lines.iter().rev().take(JOINED_LINES_MAX);
         let theirs =
             latest.take_while(|line| line.person == Some(self.to_seat) && !line.is_false_alarm);
         &self.lines[self.lines.len() - theirs.count()..]

@@ -23,7 +23,7 @@ use tokio_util::sync::CancellationToken;
 use uuid::Uuid;
 
 /// How long the question waits for the answer's call to go out, because a server may take one call at a time.
-const HEAD_START: Duration = Duration::from_millis(150);
+const ANSWER_HEAD_START: Duration = Duration::from_millis(150);
 /// How long the model may take. On such a server, this includes the time that the answer takes.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a finished answer is held for a verdict that is about to arrive, which is shorter than a reader notices.
@@ -32,7 +32,7 @@ const GRACE: Duration = Duration::from_millis(100);
 const GRACE_UNSTORED: Duration = Duration::from_secs(2);
 const GRACE_UNSTORED_STREAM: Duration = Duration::from_secs(15);
 /// How many checked lines are remembered, so that a second answer to a line doesn't check it again.
-const REMEMBERED_MAX: usize = 1_024;
+const CHECKED_LINES_MAX: usize = 1_024;
 /// How often the mark is written if other changes come first.
 const MARK_TRIES_MAX: usize = 16;
 
@@ -103,7 +103,7 @@ impl SideChecks {
         if checked.contains(&line) {
             return false;
         }
-        if checked.len() == REMEMBERED_MAX {
+        if checked.len() == CHECKED_LINES_MAX {
             checked.pop_front();
         }
         checked.push_back(line);
@@ -142,7 +142,7 @@ impl SideCheck {
     }
 
     async fn run(self, answered: CancellationToken) -> Option<Arc<CrisisLanguage>> {
-        let _ = timeout(HEAD_START, answered.cancelled()).await;
+        let _ = timeout(ANSWER_HEAD_START, answered.cancelled()).await;
         let verdict = timeout(CHECK_TIMEOUT, self.question.ask())
             .await
             .ok()
