@@ -48,6 +48,7 @@ static LISTED: LazyLock<HashMap<String, u64>> = LazyLock::new(|| {
     for (bit, language) in LANGUAGES.into_iter().enumerate() {
         let more = MORE_PREPOSITIONS.iter().filter(|(of, _)| *of == language);
         let more = more.flat_map(|(_, words)| words.split(' '));
+
         for entry in stop_words::lookup(language)
             .unwrap_or_default()
             .iter()

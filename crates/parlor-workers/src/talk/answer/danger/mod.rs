@@ -64,6 +64,7 @@ impl Answerer {
         let Some((line, phrases)) = last.zip(world.crisis.as_ref()) else {
             return DangerFinding::default();
         };
+
         let model = danger_model(runtime, talk.me);
         let question =
             |prompt: &Prompt| model.map(|_| DangerQuestion::about(runtime, talk, prompt));
