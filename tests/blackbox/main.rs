@@ -62,6 +62,7 @@ mod notebook;
 mod one_memory;
 mod openai;
 mod openai_model;
+mod openai_thinking;
 mod opening;
 mod ops;
 mod options;

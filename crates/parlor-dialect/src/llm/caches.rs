@@ -4,9 +4,8 @@
 //! they charge for caching the last turn including its note, which no later request repeats. Gemini, Ollama and the
 //! other providers need no marks.
 
-use super::model::{CacheMark, ModelRequest, PromptTurn, TurnRole};
+use super::model::{CacheMark, PromptTurn, TurnRole};
 use super::spec::{NamedModel, Provider};
-use super::tools;
 use serde_json::{Value, json};
 
 /// Both providers write the cache at up to four marks. One mark ends the system text. The others end the latest user
@@ -38,7 +37,14 @@ impl MarkStyle {
         }
     }
 
-    fn marked(self, text: &str) -> Value {
+    /// Tells the provider to cache nothing beyond the marks.
+    pub(super) fn add_options(self, body: &mut Value) {
+        if self == Self::OpenAi {
+            body["prompt_cache_options"] = json!({ "mode": "explicit" });
+        }
+    }
+
+    pub(super) fn marked(self, text: &str) -> Value {
         let mut part = plain(text);
         match self {
             Self::Anthropic => part["cache_control"] = json!({ "type": "ephemeral" }),
@@ -60,41 +66,14 @@ fn gpt_version(name: &str) -> Option<(u32, u32)> {
     Some((major, minor.parse().ok()?))
 }
 
-/// Adds to a request's `body` what its provider needs in order to cache the marked prefix, and nothing beyond it.
-pub(super) fn add_marks(body: &mut Value, request: &ModelRequest, model: &NamedModel) {
-    let Some(style) = MarkStyle::of(model) else {
-        return;
-    };
-    if style == MarkStyle::OpenAi {
-        body["prompt_cache_options"] = json!({ "mode": "explicit" });
-    }
-
-    let Some(mark) = request.cache_mark else {
-        return;
-    };
-    let mut messages = marked_turns(&request.turns, mark, style, model.provider());
-    if !request.system.is_empty() {
-        let system = json!([style.marked(&request.system)]);
-        match model.provider() {
-            Provider::Anthropic => body["system"] = system,
-            _ => messages.insert(0, json!({ "role": "system", "content": system })),
-        }
-    }
-    body["messages"] = messages.into();
-}
-
-fn marked_turns(
+/// The text of each turn as the parts of a message, with marks up to `mark`.
+pub(super) fn marked_contents(
     turns: &[PromptTurn],
     mark: CacheMark,
     style: MarkStyle,
-    provider: Provider,
 ) -> Vec<Value> {
     let mut marks_left = MARKED_TURNS_MAX;
     let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
-        if !turn.uses.is_empty() {
-            return tools::raw_messages(turn, provider);
-        }
-
         let cached_bytes = match index.cmp(&mark.turn) {
             std::cmp::Ordering::Less => turn.text.len(),
             std::cmp::Ordering::Equal => mark.bytes,
@@ -109,12 +88,12 @@ fn marked_turns(
             parts = vec![style.marked(cached)];
             parts.extend((!uncached.trim().is_empty()).then(|| plain(uncached)));
         }
-        vec![json!({ "role": turn.role, "content": parts })]
+        Value::from(parts)
     });
 
-    let mut messages: Vec<_> = latest_first.collect();
-    messages.reverse();
-    messages.into_iter().flatten().collect()
+    let mut contents: Vec<_> = latest_first.collect();
+    contents.reverse();
+    contents
 }
 
 fn plain(text: &str) -> Value {

@@ -33,6 +33,7 @@ mod gate;
 mod http;
 mod keys;
 mod listing;
+mod messages;
 mod meter;
 mod metered;
 pub mod model;

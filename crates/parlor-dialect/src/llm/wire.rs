@@ -8,7 +8,7 @@ use genai::resolver::{AuthData, Endpoint};
 use genai::{Headers, ModelIden, ServiceTarget};
 use serde_json::{Value, json};
 
-use super::caches;
+use super::messages;
 use super::model::{ModelRequest, TurnRole};
 use super::parameters::{FurtherParameters, samplers};
 use super::settings::{RequestSetting, reply_tokens, sampling_settings};
@@ -72,10 +72,7 @@ pub(super) fn chat_options(
         }
     }
 
-    tools::add_rounds(&mut body, request, provider);
-    if has(RequestSetting::CacheMarks) {
-        caches::add_marks(&mut body, request, model);
-    }
+    messages::add(&mut body, request, model, has(RequestSetting::CacheMarks));
     add_penalties(&mut body, request, provider, settings, &options);
 
     if provider == Provider::Gemini

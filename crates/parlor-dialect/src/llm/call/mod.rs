@@ -262,6 +262,7 @@ impl<'a> Call<'a> {
                 let stopped = tokio::time::timeout(wait, self.patient_until?.cancelled()).await;
                 stopped.is_err().then(|| failed.clone())
             }
+            ModelFault::BadRequest => super::tools::without_rejected_reasoning(failed, error),
             _ => None,
         }
     }

@@ -1,7 +1,7 @@
 //! Earlier calls and their results in a request.
 
 use super::reasoning::CallReasoning;
-use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
+use crate::llm::model::{ModelError, ModelRequest, PromptTurn, TurnRole};
 use crate::llm::spec::Provider;
 use genai::chat::{ChatMessage, ContentPart, MessageContent, ToolResponse};
 use parlor_model::client::{ToolCall, ToolUse};
@@ -33,32 +33,38 @@ pub(in crate::llm) fn library_messages(turn: &PromptTurn, provider: Provider) ->
     ]
 }
 
-/// Writes the request's messages directly if its calls carry reasoning, which the library would drop.
-pub(in crate::llm) fn add_rounds(body: &mut Value, request: &ModelRequest, provider: Provider) {
-    let has_reasoning = request.turns.iter().flat_map(reasoning_of).next().is_some();
-    if !has_reasoning || provider == Provider::Gemini {
-        return;
+/// True if a call carries reasoning, which the library would drop.
+pub(in crate::llm) fn has_reasoning(turns: &[PromptTurn]) -> bool {
+    turns.iter().flat_map(reasoning_of).next().is_some()
+}
+
+/// Removes the signed reasoning of the calls before the latest line. Their prompt has changed since, because Parlor's
+/// note has moved to that line, and the provider doesn't need the reasoning of a finished turn.
+pub(in crate::llm) fn remove_finished_reasoning(turns: &mut [PromptTurn]) {
+    let latest_line = turns.iter().rposition(|turn| turn.role == TurnRole::User);
+    remove_signed(&mut turns[..latest_line.unwrap_or(0)]);
+}
+
+/// Returns the request without any signed reasoning, if `error` rejects a signature that it has. The prompt can change
+/// even between a call and its result, as when a long result pushes old lines out.
+pub(in crate::llm) fn without_rejected_reasoning(
+    failed: &ModelRequest,
+    error: &ModelError,
+) -> Option<ModelRequest> {
+    let said = error.provider_said.as_deref()?;
+    if !said.to_lowercase().contains("signature") {
+        return None;
     }
 
-    let mut messages = Vec::new();
-    if provider == Provider::OpenAi && !request.system.is_empty() {
-        messages.push(json!({ "role": "system", "content": request.system }));
-    }
-    let mut turns = request.alternating();
-    let latest_line = turns.iter().rposition(|turn| turn.role == TurnRole::User);
-    let finished = turns[..latest_line.unwrap_or(0)].iter_mut();
-    for one in finished.flat_map(|turn| &mut turn.uses) {
+    let mut request = failed.clone();
+    remove_signed(&mut request.turns);
+    (request.turns != failed.turns).then_some(request)
+}
+
+fn remove_signed(turns: &mut [PromptTurn]) {
+    for one in turns.iter_mut().flat_map(|turn| &mut turn.uses) {
         CallReasoning::remove_signed(&mut one.call);
     }
-
-    for turn in turns {
-        if turn.uses.is_empty() {
-            messages.push(json!({ "role": turn.role, "content": turn.text }));
-        } else {
-            messages.extend(raw_messages(&turn, provider));
-        }
-    }
-    body["messages"] = messages.into();
 }
 
 fn reasoning_of(turn: &PromptTurn) -> impl Iterator<Item = CallReasoning> {

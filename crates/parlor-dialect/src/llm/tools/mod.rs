@@ -10,7 +10,10 @@ mod offer;
 mod reasoning;
 
 pub(super) use calls::CallReader;
-pub(super) use history::{add_rounds, library_messages, raw_messages};
+pub(super) use history::{
+    has_reasoning, library_messages, raw_messages, remove_finished_reasoning,
+    without_rejected_reasoning,
+};
 pub(super) use offer::add_form;
 
 use super::fault::{Clue, RequestFailure};
@@ -21,8 +24,9 @@ use parlor_ports::PortError;
 use parlor_ports::error::ModelObjection;
 
 /// Prefixes of the words that providers use for tools and formats in their errors.
-const FORM_STEMS: [&str; 9] = [
+const FORM_STEMS: [&str; 10] = [
     "tool",
+    "signature",
     "function",
     "schema",
     "grammar",

@@ -38,9 +38,8 @@ impl CallReasoning {
         }
     }
 
-    /// Removes the reasoning that a provider has signed together with the prompt before it. Once the talk has gone on,
-    /// that prompt has changed, because Parlor's note has moved to the latest line. The provider would then reject the
-    /// reasoning, and it doesn't need it for a finished turn.
+    /// Removes the reasoning that a provider has signed together with the prompt before it, and rejects behind any
+    /// other prompt.
     pub(super) fn remove_signed(call: &mut ToolCall) {
         if let Some(mut reasoning) = Self::of(call) {
             reasoning.blocks.clear();

@@ -1,0 +1,50 @@
+//! Writes a request's messages where the library can't, because they have cache marks or the reasoning behind a call.
+
+use super::caches::{self, MarkStyle};
+use super::model::ModelRequest;
+use super::spec::{NamedModel, Provider};
+use super::tools;
+use serde_json::{Value, json};
+
+/// Adds the messages to `body`, unless the library can write them. Cache marks are set only if `has_marks`.
+pub(super) fn add(body: &mut Value, request: &ModelRequest, model: &NamedModel, has_marks: bool) {
+    let provider = model.provider();
+    let style = MarkStyle::of(model).filter(|_| has_marks);
+    if let Some(style) = style {
+        style.add_options(body);
+    }
+
+    let marks = style.zip(request.cache_mark);
+    if provider == Provider::Gemini || marks.is_none() && !tools::has_reasoning(&request.turns) {
+        return;
+    }
+
+    // A mark counts the turns as they are. A prompt that has one begins with a user turn.
+    let mut turns = marks.map_or_else(|| request.alternating(), |_| request.turns.clone());
+    tools::remove_finished_reasoning(&mut turns);
+    let contents = match marks {
+        Some((style, mark)) => caches::marked_contents(&turns, mark, style),
+        None => turns.iter().map(|turn| json!(turn.text)).collect(),
+    };
+
+    let mut messages = Vec::new();
+    if !request.system.is_empty() {
+        let system = match marks {
+            Some((style, _)) => json!([style.marked(&request.system)]),
+            None => json!(request.system),
+        };
+        match provider {
+            Provider::Anthropic => body["system"] = system,
+            _ => messages.push(json!({ "role": "system", "content": system })),
+        }
+    }
+
+    for (turn, content) in turns.iter().zip(contents) {
+        if turn.uses.is_empty() {
+            messages.push(json!({ "role": turn.role, "content": content }));
+        } else {
+            messages.extend(tools::raw_messages(turn, provider));
+        }
+    }
+    body["messages"] = messages.into();
+}
