@@ -6,7 +6,7 @@ use clap::Args;
 use parking_lot::Mutex;
 use parlor_console::{ExitStatus, reader};
 use parlor_dialect::llm::model::{
-    Completion, Model, ModelError, ModelHabits, ModelRequest, ReplySink,
+    Completion, Model, ModelError, ModelHabits, ModelPrice, ModelRequest, ReplySink,
 };
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -122,6 +122,14 @@ impl Model for CountedModel {
 
     async fn context_tokens(&self) -> Option<u32> {
         self.model.context_tokens().await
+    }
+
+    async fn ignores_temperature(&self) -> bool {
+        self.model.ignores_temperature().await
+    }
+
+    async fn price(&self) -> Option<ModelPrice> {
+        self.model.price().await
     }
 
     async fn complete(

@@ -10,7 +10,7 @@ mod attempts;
 
 use super::http::ClientBuildError;
 use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink,
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelPrice, ModelRequest, ReplySink,
 };
 use attempts::ModelCall;
 use std::sync::Arc;
@@ -161,6 +161,20 @@ impl Model for Client {
 
     async fn context_tokens(&self) -> Option<u32> {
         self.transport.context_tokens(self.setup.clock.now()).await
+    }
+
+    async fn ignores_temperature(&self) -> bool {
+        let transport = &self.transport;
+        listing::ignores_temperature(&transport.model, &transport.entry, &transport.http).await
+    }
+
+    async fn price(&self) -> Option<ModelPrice> {
+        let transport = &self.transport;
+        let listed = transport.entry.price(&transport.model, &transport.http);
+        Some(ModelPrice {
+            tokens: listed.await?,
+            is_published: true,
+        })
     }
 
     async fn complete(

@@ -1,8 +1,10 @@
 //! Asks the provider for a model's context size. Each reports it in a different place, and some don't. llama.cpp also
 //! reports whether the model's chat template has a place for tools.
 
+use super::listing::{ListEntry, entry_of};
+use super::options::ClientOptions;
 use super::spec::{NamedModel, Provider};
-use reqwest::RequestBuilder;
+use reqwest::{RequestBuilder, Url};
 use serde_json::{Value, json};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -64,7 +66,9 @@ impl ReportedContext {
     pub(super) async fn of(
         &self,
         model: &NamedModel,
+        entry: &ListEntry,
         http: &reqwest::Client,
+        options: &ClientOptions,
     ) -> Option<ContextSize> {
         let mut known = self.size.lock().await;
         let before = known.and_then(|(tokens, _)| tokens);
@@ -73,69 +77,103 @@ impl ReportedContext {
             return before;
         }
 
-        let asked = tokio::time::timeout(TIME_MAX, ask(model, http, &self.ignores_tools)).await;
+        let began = Instant::now();
+        let entry = entry.get(model, http, UNKNOWN_FOR).await;
+        // The line that is waiting needs the model loaded anyway.
+        let time_max = if options.loads_models && is_unloaded(&entry) {
+            options.timeout
+        } else {
+            TIME_MAX
+        };
+
+        let asking = self.ask(model, &entry, http, options);
+        let asked = tokio::time::timeout(time_max.saturating_sub(began.elapsed()), asking).await;
         let tokens = asked.ok().flatten().or(before);
         *known = Some((tokens, Instant::now()));
         tokens
     }
-}
 
-async fn ask(
-    model: &NamedModel,
-    http: &reqwest::Client,
-    ignores_tools: &AtomicBool,
-) -> Option<ContextSize> {
-    let base = model.base();
-    let name = model.model();
-    let tokens = match model.provider() {
-        Provider::Gemini | Provider::Anthropic => {
-            context_in(&body(http.get(format!("{base}/models/{name}"))).await?)
-        }
-        Provider::Ollama => {
-            let show = http.post(format!("{base}/api/show"));
-            return shown_by_ollama(&body(show.json(&json!({ "model": name }))).await?);
-        }
-        // OpenAI's own model list does not include it.
-        Provider::OpenAi if model.url().is_none() => None,
-        Provider::OpenAi => ask_compatible(&base, name, http, ignores_tools).await,
-    };
-    Some(ContextSize {
-        tokens: tokens?,
-        is_fixed: false,
-    })
-}
-
-async fn ask_compatible(
-    base: &str,
-    name: &str,
-    http: &reqwest::Client,
-    ignores_tools: &AtomicBool,
-) -> Option<u32> {
-    let list = body(http.get(format!("{base}/models"))).await;
-    let entry = list.as_ref().and_then(|list| entry_of(list, name));
-    let listed = entry.and_then(context_in);
-    let is_llama_cpp = entry.is_some_and(|entry| entry["owned_by"] == "llamacpp");
-    if listed.is_some() && !is_llama_cpp {
-        return listed;
+    async fn ask(
+        &self,
+        model: &NamedModel,
+        entry: &Value,
+        http: &reqwest::Client,
+        options: &ClientOptions,
+    ) -> Option<ContextSize> {
+        let base = model.base();
+        let name = model.model();
+        let tokens = match model.provider() {
+            Provider::Gemini | Provider::Anthropic => {
+                context_in(&body(http.get(format!("{base}/models/{name}"))).await?)
+            }
+            Provider::Ollama => {
+                let show = http.post(format!("{base}/api/show"));
+                return shown_by_ollama(&body(show.json(&json!({ "model": name }))).await?);
+            }
+            // OpenAI's own model list does not include it.
+            Provider::OpenAi if model.is_at_home() => None,
+            Provider::OpenAi => self.ask_compatible(model, entry, http, options).await,
+        };
+        Some(ContextSize {
+            tokens: tokens?,
+            is_fixed: false,
+        })
     }
 
-    let root = base.trim_end_matches("/v1");
-    // llama.cpp's model list has the trained size; `/props` has the size it was started with.
-    let props = body(http.get(format!("{root}/props"))).await;
-    if let Some(props) = &props {
+    async fn ask_compatible(
+        &self,
+        model: &NamedModel,
+        entry: &Value,
+        http: &reqwest::Client,
+        options: &ClientOptions,
+    ) -> Option<u32> {
+        let listed = context_in(entry);
+        if listed.is_some() && entry["owned_by"] != "llamacpp" {
+            return listed;
+        }
+
+        let base = model.base();
+        let root = base.trim_end_matches("/v1");
+        // llama.cpp's model list has the trained size; `/props` has the size it was started with.
+        let props = body(http.get(props_address(root, model.model(), options)?)).await;
+        if let Some(props) = &props {
+            self.note_tool_support(model, props);
+        }
+        let started = props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
+        if let Some(tokens) = listed
+            .or(started)
+            .or_else(|| count(&entry["meta"]["n_ctx_train"]))
+        {
+            return Some(tokens);
+        }
+
+        let studio = body(http.get(format!("{root}/api/v0/models"))).await?;
+        loaded_by_lm_studio(entry_of(&studio, model.model())?)
+    }
+
+    fn note_tool_support(&self, model: &NamedModel, props: &Value) {
         let has_no_place = props["chat_template_caps"]["supports_tools"] == false;
-        ignores_tools.store(has_no_place, Ordering::Relaxed);
+        let was_known = self.ignores_tools.swap(has_no_place, Ordering::Relaxed);
+        if has_no_place && !was_known {
+            tracing::info!(
+                model = model.name(),
+                "the model's chat template has no place for tools, so actions are asked for as JSON"
+            );
+        }
     }
-    let started = props.and_then(|props| count(&props["default_generation_settings"]["n_ctx"]));
-    if let Some(tokens) = listed
-        .or(started)
-        .or_else(|| count(&entry?["meta"]["n_ctx_train"]))
-    {
-        return Some(tokens);
-    }
+}
 
-    let studio = body(http.get(format!("{root}/api/v0/models"))).await?;
-    loaded_by_lm_studio(entry_of(&studio, name)?)
+/// True if this entry of llama.cpp's router is a model that has to be loaded before it can be described.
+fn is_unloaded(entry: &Value) -> bool {
+    let status = entry["status"]["value"].as_str();
+    status.is_some_and(|status| status != "loaded")
+}
+
+/// Without the model's name, llama.cpp's router would describe itself. A server with one model ignores the name.
+fn props_address(root: &str, name: &str, options: &ClientOptions) -> Option<Url> {
+    let no_loading = (!options.loads_models).then_some(("autoload", "false"));
+    let query = std::iter::once(("model", name)).chain(no_loading);
+    Url::parse_with_params(&format!("{root}/props"), query).ok()
 }
 
 /// LM Studio loads a model with a context far below the model's maximum, unless that maximum is small.
@@ -157,14 +195,6 @@ fn shown_by_ollama(shown: &Value) -> Option<ContextSize> {
         tokens: own.or_else(trained)?,
         is_fixed: own.is_some(),
     })
-}
-
-/// A server with only one model serves it under any name.
-pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
-    match list.get("data").unwrap_or(list).as_array()?.as_slice() {
-        [only] => Some(only),
-        all => all.iter().find(|entry| entry["id"] == name),
-    }
 }
 
 fn context_in(entry: &Value) -> Option<u32> {

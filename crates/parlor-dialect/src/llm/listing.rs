@@ -1,4 +1,10 @@
-//! Asks a provider which models it has.
+//! Asks a provider which models it has, and what it says about them.
+
+mod entry;
+mod temperature;
+
+pub(super) use entry::{ListEntry, entry_of};
+pub(super) use temperature::{FLASH_ALIASES, gemini_version, ignores_temperature};
 
 use super::fault::{ErrorContext, NOT_JSON};
 use super::http;
@@ -9,7 +15,7 @@ use chrono::{DateTime, Utc};
 use serde_json::Value;
 
 /// Maximum size of a model list, in bytes.
-pub(super) const LIST_BYTES_MAX: usize = 8 << 20;
+const LIST_BYTES_MAX: usize = 8 << 20;
 
 /// Returns the names of the text generation models at the transport's endpoint, in the provider's order.
 pub(super) async fn names(

@@ -5,15 +5,15 @@ use super::budget::BudgetShare;
 use super::budget_shares::{BudgetShares, CallTickets};
 use super::meter::UsageMeter;
 use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink,
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelPrice, ModelRequest, ReplySink,
 };
-use super::people::PersonCall;
+use super::people::{PersonCall, priced};
 use super::token_metrics;
 use super::tokens::estimate;
 use async_trait::async_trait;
 use chrono::NaiveDate;
 use metrics::counter;
-use parlor_model::{Slug, TokenCount, World};
+use parlor_model::{Slug, TokenCount, TokenPrice, World};
 use parlor_ports::usage::{BudgetDay, BudgetPart, Usage};
 use parlor_telemetry::metric;
 use std::ops::ControlFlow;
@@ -138,11 +138,20 @@ impl Model for MeteredModel {
         self.model.context_tokens().await
     }
 
+    async fn ignores_temperature(&self) -> bool {
+        self.model.ignores_temperature().await
+    }
+
+    async fn price(&self) -> Option<ModelPrice> {
+        ModelPrice::of(&*self.model, &self.meter.people.rules.prices).await
+    }
+
     async fn complete(
         &self,
         request: &ModelRequest,
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
+        let price = self.price().await.map(|price| price.tokens);
         let tokens_in = request.tokens() as u64;
         let count_refusal = |error: &ModelError| match error.kind {
             ModelFault::BudgetSpent => self.count(self.today(), |usage| usage.over_budget += 1),
@@ -161,6 +170,7 @@ impl Model for MeteredModel {
             ticket: Some(ticket),
             person,
             counting: None,
+            price,
             tokens_in,
             progress: sink.is_some().then_some(&progress),
         };
@@ -240,6 +250,8 @@ struct MeteredCall<'a> {
     person: Option<PersonCall>,
     /// The task that writes the person's usage.
     counting: Option<JoinHandle<()>>,
+    /// The price when the call began.
+    price: Option<TokenPrice>,
     tokens_in: u64,
     progress: Option<&'a PartialReply>,
 }
@@ -271,11 +283,13 @@ impl MeteredCall<'_> {
     /// Records requests, tokens and cost, the same for the world and for the person.
     fn charge(&mut self, day: NaiveDate, calls: u64, tokens: TokenCount) {
         let model = self.metered.name();
-        let rules = &self.metered.meter.people.rules;
-        let spent = rules.spending(model, calls, tokens);
+        let own = self.metered.meter.people.rules.prices.get(model);
+        // A successor may have answered, under another name.
+        let price = own.copied().or(self.price);
+        let spent = priced(price, calls, tokens);
         self.metered.count(day, |usage| {
             usage.calls += spent.calls;
-            if rules.prices.contains_key(model) {
+            if price.is_some() {
                 usage.priced_calls += spent.calls;
             }
             usage.tokens += spent.tokens;

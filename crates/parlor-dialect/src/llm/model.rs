@@ -5,13 +5,14 @@ mod error;
 pub use error::{FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
 
 use super::tokens::{estimate, offer_tokens, use_tokens};
+use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
 use parlor_model::past_talks::Embedding;
-use parlor_model::{Sampling, TokenCount};
+use parlor_model::{Sampling, TokenCount, TokenPrice};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -100,11 +101,43 @@ pub trait Model: Send + Sync {
         None
     }
 
+    /// True if the model is known to accept a temperature and ignore it. This makes no model call, and what the provider
+    /// says is cached.
+    async fn ignores_temperature(&self) -> bool {
+        false
+    }
+
+    /// What its tokens cost, if that is known. This makes no model call, and what the provider says is cached.
+    async fn price(&self) -> Option<ModelPrice> {
+        None
+    }
+
     /// Records, for usage accounting, that a fallback spoke the line this model was asked for.
     fn fell_back(&self) {}
 
     /// Records, for usage accounting, that a reply could not be used.
     fn discarded(&self) {}
+}
+
+/// A model's price, and where it comes from.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct ModelPrice {
+    pub tokens: TokenPrice,
+    /// True if it is from the provider's list, in US dollars. Otherwise the operator has set it.
+    pub is_published: bool,
+}
+
+impl ModelPrice {
+    /// The price that applies to `model`: the operator's, or else its provider's.
+    pub(super) async fn of(model: &dyn Model, own: &BTreeMap<String, TokenPrice>) -> Option<Self> {
+        match own.get(model.name()) {
+            Some(&tokens) => Some(Self {
+                tokens,
+                is_published: false,
+            }),
+            None => model.price().await,
+        }
+    }
 }
 
 /// What a model's replies have shown so far.

@@ -6,7 +6,7 @@
 
 use super::embedder::ModelEmbedder;
 use super::http::ClientBuildError;
-use super::model::Model;
+use super::model::{Model, ModelPrice};
 use super::pool::Clients;
 use super::spec::{ModelSpec, NamedModel, SpecError};
 use super::typical_answer;
@@ -177,21 +177,9 @@ impl Models {
         &self,
         prices: &BTreeMap<String, TokenPrice>,
     ) -> Result<TypicalAnswer, ClientBuildError> {
-        let named = self.default.named().ok_or(ClientBuildError::NoModel)?;
         let model = self.bare(&self.default)?;
-        let own_price = prices.get(model.name()).copied();
-        let published = match own_price {
-            Some(_) => None,
-            None => self.clients.published_price(named).await,
-        };
-
-        let price = own_price.or(published);
-        let answer =
-            typical_answer::estimate(&*model, self.context_tokens_max, self.sampling, price).await;
-        Ok(TypicalAnswer {
-            is_price_published: published.is_some(),
-            ..answer
-        })
+        let price = ModelPrice::of(&*model, prices).await;
+        Ok(typical_answer::estimate(&*model, self.context_tokens_max, self.sampling, price).await)
     }
 
     /// Returns a model wrapped for this world.

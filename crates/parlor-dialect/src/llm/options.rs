@@ -30,6 +30,8 @@ pub struct ClientOptions {
     /// A local server may have fewer slots than `concurrency_max`. If this is set, background calls use only as many
     /// slots as the server has been seen to have.
     pub measures_local_slots: bool,
+    /// False if asking about a model must not make its server load it, because it may never be used.
+    pub loads_models: bool,
     /// Maximum size of a reply in bytes, including the model's reasoning, unless its limit of tokens allows more.
     pub reply_bytes_max: usize,
     /// Upper bound of the first wait between attempts; it doubles with each.
@@ -72,6 +74,7 @@ impl Default for ClientOptions {
             attempts_max: 3,
             concurrency_max: 64,
             measures_local_slots: false,
+            loads_models: true,
             reply_bytes_max: 256 * 1024,
             backoff_first: Duration::from_millis(500),
             backoff_max: Duration::from_secs(10),

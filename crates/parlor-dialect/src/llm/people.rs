@@ -36,18 +36,14 @@ const REPLY_TOKENS_MIN: u32 = 200;
 /// The operator's prices and spending limits.
 #[derive(Debug, Clone, Default)]
 pub struct SpendingRules {
-    /// Keyed by provider and model. Unlisted models are unpriced.
+    /// Keyed by provider and model. Other models have their provider's price, if it publishes one. A limit in money
+    /// doesn't rely on that, because the provider's list may be unavailable.
     pub prices: BTreeMap<String, TokenPrice>,
     /// What one person may spend in a day.
     pub limits: PersonLimits,
 }
 
 impl SpendingRules {
-    /// The usage and cost of these calls.
-    pub(super) fn spending(&self, model: &str, calls: u64, tokens: TokenCount) -> Spending {
-        priced(self.prices.get(model).copied(), calls, tokens)
-    }
-
     /// The most that a request for these tokens can cost.
     pub(super) fn spending_max(&self, model: &str, tokens: TokenCount) -> Spending {
         priced(self.prices.get(model).map(TokenPrice::at_most), 1, tokens)
@@ -70,7 +66,8 @@ impl SpendingRules {
     }
 }
 
-fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) -> Spending {
+/// The usage and cost of these calls.
+pub(super) fn priced(price: Option<TokenPrice>, calls: u64, tokens: TokenCount) -> Spending {
     Spending {
         calls,
         tokens,
@@ -277,7 +274,7 @@ mod tests {
                     cost_micros_max,
                 },
             };
-            let taken = rules.spending("m", 1, TokenCount::new(600, 100));
+            let taken = priced(Some(price), 1, TokenCount::new(600, 100));
             rules.reply_tokens_max("m", taken, 500)
         };
 

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use parlor_model::{Clock, Dice, TokenPrice};
+use parlor_model::{Clock, Dice};
 
 use super::client::{Client, ClientSetup};
 use super::gate::Gate;
@@ -15,7 +15,6 @@ use super::model::{Model, ModelError};
 use super::options::ClientOptions;
 use super::spec::{ModelSpec, NamedModel};
 use super::successor::ModelWithSuccessor;
-use super::typical_answer;
 
 /// Maximum number of distinct models per process.
 pub const MODELS_MAX: usize = 256;
@@ -67,11 +66,6 @@ impl Clients {
         let transport = self.setup.transport(at)?;
         let now = self.setup.clock.now();
         Ok(async move { listing::names(&transport, now).await })
-    }
-
-    /// The price that the provider publishes for this model, if it does.
-    pub(super) async fn published_price(&self, model: &NamedModel) -> Option<TokenPrice> {
-        typical_answer::published_price(&self.setup.transport(model).ok()?).await
     }
 
     /// Creates a client with its own breaker, so that its failures don't block other models at the same endpoint.

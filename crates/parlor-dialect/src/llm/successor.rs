@@ -2,13 +2,15 @@
 //! model.
 
 use super::model::{
-    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, reborrowed,
+    Completion, Model, ModelError, ModelFault, ModelHabits, ModelPrice, ModelRequest, ReplySink,
+    reborrowed,
 };
 
 use async_trait::async_trait;
 use tokio::sync::OnceCell;
 
 use super::client::Client;
+use super::listing::{FLASH_ALIASES, gemini_version};
 use super::spec::NamedModel;
 
 /// Used when a Gemini key is set and no model is named: stable, fast, and cheap enough for chat.
@@ -16,9 +18,6 @@ pub const DEFAULT_MODEL: &str = "gemini:gemini-3.5-flash-lite";
 
 /// The previous default, a name that Google never released. Files copied from our manual still use it.
 const OLD_DEFAULT_MODEL: &str = "gemini:gemini-3-flash";
-
-/// Aliases that Google keeps pointed at a current model of this kind, preferred one first.
-const ALIASES: [&str; 2] = ["gemini-flash-lite-latest", "gemini-flash-latest"];
 
 /// A model that is replaced by the newest of its kind when the provider says that it does not exist.
 pub(super) struct ModelWithSuccessor {
@@ -96,6 +95,14 @@ impl Model for ModelWithSuccessor {
         self.current().context_tokens().await
     }
 
+    async fn ignores_temperature(&self) -> bool {
+        self.current().ignores_temperature().await
+    }
+
+    async fn price(&self) -> Option<ModelPrice> {
+        self.current().price().await
+    }
+
     async fn complete(
         &self,
         request: &ModelRequest,
@@ -123,20 +130,19 @@ fn newest<'l>(listed: &'l [String], gone: &str) -> Option<&'l str> {
     let newest = names
         .iter()
         .filter_map(|name| Some((version_of(name)?, *name)));
-    let alias = || ALIASES.into_iter().find(|name| names.contains(name));
+    let alias = || FLASH_ALIASES.into_iter().find(|name| names.contains(name));
     newest.max().map(|(_, name)| name).or_else(alias)
 }
 
 /// The version, and whether it is the cheaper kind. `None` unless it is a stable "flash" model.
 fn version_of(name: &str) -> Option<(u32, u32, bool)> {
-    let (version, kind) = name.strip_prefix("gemini-")?.split_once('-')?;
-    let (major, minor) = version.split_once('.').unwrap_or((version, "0"));
+    let ((major, minor), kind) = gemini_version(name)?;
     let is_lite = match kind {
         "flash" => false,
         "flash-lite" => true,
         _ => return None,
     };
-    Some((major.parse().ok()?, minor.parse().ok()?, is_lite))
+    Some((major, minor, is_lite))
 }
 
 #[cfg(test)]

@@ -33,10 +33,11 @@ use tracing::Dispatch;
 use tracing::instrument::WithSubscriber;
 use tracing::subscriber::NoSubscriber;
 
-use super::context::ReportedContext;
+use super::context::{ContextSize, ReportedContext};
 use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
 use super::keys::ProviderKey;
+use super::listing::ListEntry;
 use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, SentSettings};
 use super::ollama::ContextWindow;
 use super::options::ClientOptions;
@@ -114,6 +115,7 @@ pub(super) struct Transport {
     streamed: ServiceTarget,
     learned: Mutex<Learned>,
     context: ReportedContext,
+    pub(super) entry: ListEntry,
     pub(super) options: ClientOptions,
 }
 
@@ -139,6 +141,7 @@ impl Transport {
             streamed: wire::target(&model, streamed),
             learned: Mutex::default(),
             context: ReportedContext::default(),
+            entry: ListEntry::default(),
             options: options.clone(),
             model,
         })
@@ -263,7 +266,7 @@ impl Transport {
         plan: &mut RequestPlan<'_>,
         now: DateTime<Utc>,
     ) -> Result<(), RequestFailure> {
-        let reported = self.context.of(&self.model, &self.http).await;
+        let reported = self.reported_context().await;
         let own = reported
             .filter(|size| size.is_fixed)
             .map(|size| size.tokens);
@@ -300,7 +303,7 @@ impl Transport {
 
     /// Returns the context size that the provider reports, or a smaller one learned from its refusals.
     pub(super) async fn context_tokens(&self, now: DateTime<Utc>) -> Option<u32> {
-        let reported = self.context.of(&self.model, &self.http).await;
+        let reported = self.reported_context().await;
         let learned = self.learned.lock();
         let sizes = [
             reported.map(|size| size.tokens),
@@ -308,6 +311,12 @@ impl Transport {
         ];
         let known = sizes.into_iter().flatten().min();
         learned.size.context_tokens(known, now)
+    }
+
+    async fn reported_context(&self) -> Option<ContextSize> {
+        self.context
+            .of(&self.model, &self.entry, &self.http, &self.options)
+            .await
     }
 
     fn begins_with_thoughts(&self) -> bool {

@@ -9,7 +9,7 @@
 //! let provider = FakeProvider::start().await;
 //! provider.reply_with(|asked| format!("Could {} be any louder?", asked.model));
 //! provider.fail(Script::new(7).share(Fault::Status(500), 0.3));
-//! let spec = provider.spec(Provider::OpenAi, "gpt-4o");
+//! let spec = provider.spec(Provider::OpenAi, "any-model");
 //! # }
 //! ```
 //!

@@ -169,7 +169,8 @@ impl FakeProvider {
         *self.shared.gemini.lock() = names.iter().map(|name| (*name).to_owned()).collect();
     }
 
-    /// Answers at `path` with `body`, as some servers do to describe their model.
+    /// Answers at `path` with `body`, as some servers do to describe their model. A path without a query matches any
+    /// query that no other path has.
     pub fn describe(&self, path: &str, body: Value) {
         self.shared.documents.lock().push((path.to_owned(), body));
     }
@@ -300,7 +301,8 @@ async fn openai_models(State(shared): State<Arc<Shared>>, uri: Uri, sent: Header
 
 async fn document(State(shared): State<Arc<Shared>>, uri: Uri) -> Response {
     let documents = shared.documents.lock();
-    match documents.iter().find(|(path, _)| path == uri.path()) {
+    let exact = documents.iter().find(|(path, _)| uri == path.as_str());
+    match exact.or_else(|| documents.iter().find(|(path, _)| path == uri.path())) {
         Some((_, body)) => with_status(200, body),
         None => with_status(404, &Value::Null),
     }

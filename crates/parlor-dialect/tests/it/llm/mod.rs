@@ -4,6 +4,7 @@ mod decide;
 mod faults;
 mod happy;
 mod limits;
+mod listed;
 mod meaning;
 mod metrics;
 mod refusals;

@@ -1,0 +1,185 @@
+//! What a server with OpenAI's API says about one model in its list: its size, its price and its parameters. The
+//! providers' own lists have no prices or parameters.
+
+use super::{LIST_BYTES_MAX, address};
+use crate::llm::http;
+use crate::llm::spec::{NamedModel, Provider};
+use parlor_model::TokenPrice;
+use serde_json::Value;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::sync::Mutex;
+
+/// Short, because someone is waiting for a line.
+const LIST_TIME_MAX: Duration = Duration::from_secs(5);
+/// Prices and parameters change rarely.
+const TERMS_KNOWN_FOR: Duration = Duration::from_secs(3_600);
+const UNREADABLE_FOR: Duration = Duration::from_secs(60);
+
+/// Caches a model's entry in its server's list.
+#[derive(Default)]
+pub(in crate::llm) struct ListEntry {
+    latest: Mutex<Option<ListReading>>,
+}
+
+struct ListReading {
+    /// Null if the list lacks the model, or has never been read.
+    entry: Arc<Value>,
+    at: Instant,
+    has_failed: bool,
+}
+
+impl ListEntry {
+    /// Returns the entry, or null if there is none. The list is read again once it is older than `age_max`. If that
+    /// fails, the old entry stays.
+    pub(in crate::llm) async fn get(
+        &self,
+        model: &NamedModel,
+        http: &reqwest::Client,
+        age_max: Duration,
+    ) -> Arc<Value> {
+        if model.provider() != Provider::OpenAi || model.is_at_home() {
+            return Arc::default();
+        }
+
+        let mut latest = self.latest.lock().await;
+        if let Some(reading) = latest.as_ref().filter(|one| one.is_recent(age_max)) {
+            return Arc::clone(&reading.entry);
+        }
+
+        let request = http.get(address(model)).timeout(LIST_TIME_MAX);
+        let list = http::json::<Value>(request, LIST_BYTES_MAX).await;
+        let entry = match &list {
+            Ok(list) => Arc::new(entry_of(list, model.model()).cloned().unwrap_or_default()),
+            Err(_) => latest.take().map(|old| old.entry).unwrap_or_default(),
+        };
+        *latest = Some(ListReading {
+            entry: Arc::clone(&entry),
+            at: Instant::now(),
+            has_failed: list.is_err(),
+        });
+        entry
+    }
+
+    /// The price in US dollars, if the list has one.
+    pub(in crate::llm) async fn price(
+        &self,
+        model: &NamedModel,
+        http: &reqwest::Client,
+    ) -> Option<TokenPrice> {
+        price_in(&self.get(model, http, TERMS_KNOWN_FOR).await["pricing"])
+    }
+
+    /// True if the list names the model's parameters, and this one is not among them. OpenRouter drops such a parameter
+    /// from a request without saying so.
+    pub(super) async fn lacks_parameter(
+        &self,
+        parameter: &str,
+        model: &NamedModel,
+        http: &reqwest::Client,
+    ) -> bool {
+        let entry = self.get(model, http, TERMS_KNOWN_FOR).await;
+        let supported = entry["supported_parameters"].as_array();
+        // An entry that only routes to other models has an empty list.
+        supported.is_some_and(|all| !all.is_empty() && all.iter().all(|one| one != parameter))
+    }
+}
+
+impl ListReading {
+    fn is_recent(&self, age_max: Duration) -> bool {
+        let age = self.at.elapsed();
+        age < age_max && (!self.has_failed || age < UNREADABLE_FOR)
+    }
+}
+
+/// Finds a model by its name or an alias. A server with only one model serves it under any name.
+pub(in crate::llm) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
+    match list.get("data").unwrap_or(list).as_array()?.as_slice() {
+        [only] => Some(only),
+        all => all
+            .iter()
+            .find(|entry| entry["id"] == name)
+            .or_else(|| all.iter().find(|entry| has_alias(entry, name))),
+    }
+}
+
+fn has_alias(entry: &Value, name: &str) -> bool {
+    let aliases = entry["aliases"].as_array();
+    aliases.is_some_and(|aliases| aliases.iter().any(|alias| alias == name))
+}
+
+/// Reads OpenRouter's prices, which are for one token, or Together's, which are for a million.
+fn price_in(pricing: &Value) -> Option<TokenPrice> {
+    if let Some((read, written)) = sum(pricing, "prompt", 1e6).zip(sum(pricing, "completion", 1e6))
+    {
+        return Some(TokenPrice {
+            read,
+            written,
+            cache_read: sum(pricing, "input_cache_read", 1e6),
+            // Where this price is lower than that of input, it is a fee for storage and not the price of the tokens.
+            cache_write: sum(pricing, "input_cache_write", 1e6).filter(|sum| *sum > read),
+        });
+    }
+
+    let (read, written) = sum(pricing, "input", 1.0).zip(sum(pricing, "output", 1.0))?;
+    // Together lists zeros for the models that it charges by the hour.
+    (read + written > 0.0).then_some(TokenPrice {
+        read,
+        written,
+        cache_read: None,
+        cache_write: None,
+    })
+}
+
+/// Reads a number or its text, and multiplies it by `factor`. A negative price means that it depends on the request.
+fn sum(pricing: &Value, name: &str, factor: f64) -> Option<f64> {
+    let value = &pricing[name];
+    let sum = value.as_f64().or_else(|| value.as_str()?.parse().ok())? * factor;
+    (sum.is_finite() && sum >= 0.0).then_some(sum)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn published_prices_are_read_for_a_million_tokens() {
+        for (pricing, expected) in [
+            (
+                json!({"prompt": "0.000002", "completion": "0.000008"}),
+                Some((2.0, 8.0)),
+            ),
+            (json!({"prompt": "0", "completion": "0"}), Some((0.0, 0.0))),
+            (json!({"prompt": "-1", "completion": "-1"}), None),
+            (json!({"input": 0.5, "output": 1.5}), Some((0.5, 1.5))),
+            (json!({"input": 0, "output": 0, "hourly": 3}), None),
+            (Value::Null, None),
+        ] {
+            let read = price_in(&pricing).map(|price| (price.read, price.written));
+            assert_eq!(read, expected, "{pricing}");
+        }
+    }
+
+    #[test]
+    fn the_prices_of_a_cache_are_read_except_a_fee_for_storage() {
+        for (listed, cache_write) in [("0.000004", Some(4.0)), ("0.000001", None)] {
+            let pricing = json!({"prompt": "0.000002", "completion": "0.000008",
+                "input_cache_read": "0.000001", "input_cache_write": listed});
+
+            let price = price_in(&pricing).unwrap();
+
+            assert_eq!(price.cache_read, Some(1.0));
+            assert_eq!(price.cache_write, cache_write);
+        }
+    }
+
+    #[test]
+    fn a_model_is_found_by_its_name_before_another_ones_alias() {
+        let list = json!([{"id": "a", "aliases": ["b", "c"]}, {"id": "b"}]);
+
+        assert_eq!(entry_of(&list, "b").unwrap()["id"], "b");
+        assert_eq!(entry_of(&list, "c").unwrap()["id"], "a");
+        assert_eq!(entry_of(&list, "d"), None);
+    }
+}
