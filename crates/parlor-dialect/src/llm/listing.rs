@@ -1,5 +1,6 @@
 //! Asks a provider which models it has, and what it says about them.
 
+mod chat_models;
 mod entry;
 mod temperature;
 
@@ -11,13 +12,13 @@ use super::http;
 use super::model::{ModelError, ModelFault};
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
-use chrono::{DateTime, Utc};
+use chrono::{DateTime, NaiveDate, Utc};
 use serde_json::Value;
 
 /// Maximum size of a model list, in bytes.
 const LIST_BYTES_MAX: usize = 8 << 20;
 
-/// Returns the names of the text generation models at the transport's endpoint, in the provider's order.
+/// Returns the names of the models for chat at the transport's endpoint, in the provider's order.
 pub(super) async fn names(
     transport: &Transport,
     now: DateTime<Utc>,
@@ -51,7 +52,8 @@ pub(super) async fn names(
 
     let list = serde_json::from_str(&body);
     let list = list.map_err(|_| errors.error(ModelFault::Garbage, NOT_JSON))?;
-    let mut names = names_in(&list, transport.model.provider()).ok_or_else(no_list)?;
+    let names = names_in(&list, transport.model.provider(), now.date_naive());
+    let mut names = names.ok_or_else(no_list)?;
     names.retain(|name| !errors.key.is_some_and(|key| key.is_in(name)));
     Ok(names)
 }
@@ -67,32 +69,20 @@ fn address(endpoint: &NamedModel) -> String {
 }
 
 /// Returns `None` if `list` is not in the provider's list format.
-fn names_in(list: &Value, provider: Provider) -> Option<Vec<String>> {
+fn names_in(list: &Value, provider: Provider, today: NaiveDate) -> Option<Vec<String>> {
     let (entries, field) = match provider {
         Provider::OpenAi | Provider::Anthropic => (list.get("data").unwrap_or(list), "id"),
         Provider::Gemini | Provider::Ollama => (list.get("models")?, "name"),
     };
-    let writes = |entry: &&Value| {
-        let methods = entry["supportedGenerationMethods"].as_array();
-        methods.is_none_or(|methods| methods.iter().any(|method| method == "generateContent"))
-    };
-    let names = entries.as_array()?.iter().filter(writes);
-    let names = names.filter_map(|entry| entry[field].as_str());
-    let names = names.map(|name| match provider {
-        Provider::Gemini => name.strip_prefix("models/").unwrap_or(name),
-        _ => name,
+    let names = entries.as_array()?.iter().filter_map(|entry| {
+        let name = entry[field].as_str()?;
+        let name = match provider {
+            Provider::Gemini => name.strip_prefix("models/").unwrap_or(name),
+            _ => name,
+        };
+        chat_models::is_offered(entry, name, provider, today).then(|| name.to_owned())
     });
-    let names = names.filter(|name| !is_for_search(name));
-    Some(names.map(str::to_owned).collect())
-}
-
-/// Most lists have no other indication that a model can't generate text. A model that is wrongly left out can still be
-/// named explicitly.
-fn is_for_search(name: &str) -> bool {
-    let name = name.to_lowercase();
-    ["embed", "minilm", "bge-", "rerank"]
-        .iter()
-        .any(|part| name.contains(part))
+    Some(names.collect())
 }
 
 #[cfg(test)]
@@ -102,6 +92,7 @@ mod tests {
 
     #[test]
     fn every_form_of_a_list_is_read() {
+        let today = NaiveDate::default();
         let gemini = json!({"models": [
             {"name": "models/a", "supportedGenerationMethods": ["generateContent"]},
             {"name": "models/b", "supportedGenerationMethods": ["embedContent"]},
@@ -116,8 +107,8 @@ mod tests {
             (Provider::Anthropic, json!({"data": [{"id": "a"}]})),
             (Provider::Ollama, json!({"models": [{"name": "a"}]})),
         ] {
-            assert_eq!(names_in(&list, provider), Some(vec!["a".to_owned()]));
-            assert_eq!(names_in(&json!({"hello": 1}), provider), None);
+            assert_eq!(names_in(&list, provider, today), Some(vec!["a".to_owned()]));
+            assert_eq!(names_in(&json!({"hello": 1}), provider, today), None);
         }
     }
 }
