@@ -256,6 +256,44 @@ async fn a_key_goes_only_to_the_address_that_it_was_given_for() {
     }
 }
 
+/// Anthropic, for a key that is not tied to one workspace.
+async fn wanting_workspace() -> FakeProvider {
+    let provider = provider().await;
+    provider.fail_where(|asked| {
+        let message = "anthropic-workspace-id is required when authenticating with an identity-linked API key";
+        let body = json!({"type": "error", "error": {"type": "invalid_request_error", "message": message}});
+        (asked.header("anthropic-workspace-id") != Some("wrkspc_1")).then_some(Fault::Says(400, body))
+    });
+    provider
+}
+
+#[tokio::test]
+async fn a_workspace_is_asked_for_and_then_kept_with_its_key() {
+    let provider = wanting_workspace().await;
+    let scratch = Scratch::friends(Setting::Embedded).await;
+    let mut first = scratch.up(&[]).await;
+    let api = first.api().await;
+    let choice = choice(&provider, Provider::Anthropic);
+
+    let refused = connect(&api, &choice).await.expect(422);
+    assert_eq!(refused["fault"], "bad_key");
+    let detail = refused["detail"].as_str().unwrap();
+    assert!(detail.contains("ANTHROPIC_WORKSPACE_ID"), "{detail}");
+
+    let whole = with(choice.clone(), "workspace", json!("wrkspc_1"));
+    connect(&api, &whole).await.expect(200);
+    first.kill();
+
+    let second = scratch.up(&[]).await;
+    let api = second.api().await;
+    assert!(model_answers(&api, "friends/ross").await);
+    let as_kept = with(choice, "key", Value::Null);
+    assert_eq!(
+        connect(&api, &as_kept).await.expect(200)["workspace"],
+        "wrkspc_1"
+    );
+}
+
 #[tokio::test]
 async fn programs_on_this_machine_are_found_where_the_settings_say() {
     let provider = provider().await;

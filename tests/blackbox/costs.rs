@@ -210,6 +210,34 @@ async fn the_estimate_of_an_answer_follows_the_limits_and_the_published_prices()
 }
 
 #[tokio::test]
+async fn calls_are_billed_at_the_published_price_unless_the_operator_sets_one() {
+    let own = "[prices]\n\"openai:gpt-test\" = { in = 3, out = 7 }";
+    for (settings, read, written) in [("", 1.0, 5.0), (own, 3.0, 7.0)] {
+        let chat = with_large_model(settings, |world| world).await;
+        let ann = Signed::up(&chat.api, "ann").await;
+
+        chat.talk(&ann).await.say("Today I counted herons.").await;
+
+        let usage = async || chat.api.get("/api/usage").await.expect(200)["items"][0].clone();
+        until("the call is counted", || async {
+            usage().await["calls"] == 1
+        })
+        .await;
+        let billed = usage().await;
+        assert_eq!(billed["unpricedCalls"], 0);
+        let [tokens_in, tokens_out] =
+            ["tokensIn", "tokensOut"].map(|of| billed[of].as_f64().unwrap());
+        let micros = billed["cost"].as_f64().unwrap() * 1e6;
+        assert!(
+            (micros - read * tokens_in - written * tokens_out).abs() < 1.0,
+            "{billed}"
+        );
+        let own_usage = ann.get(&chat.api, "/me/usage").await.expect(200);
+        assert_eq!(own_usage["items"][0]["cost"], billed["cost"]);
+    }
+}
+
+#[tokio::test]
 async fn the_servers_daily_cap_is_for_all_worlds_together() {
     let provider = FakeProvider::start().await;
     provider.reply_counting("Quillwort number {}.");

@@ -51,7 +51,7 @@ pub struct PersonDayUsage {
     pub tokens_cache_written: u64,
     /// Of the tokens written, those that were reasoning.
     pub tokens_reasoning: u64,
-    /// What they cost, by the setting `prices` as it was then.
+    /// What they cost, by the setting `prices` as it was then, or else in US dollars by the provider's list.
     pub cost: f64,
     /// Of the tokens read and written, those for summaries and embeddings. They don't count against the daily limit.
     pub tokens_for_memory: u64,

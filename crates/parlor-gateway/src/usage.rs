@@ -97,7 +97,7 @@ pub struct DayUsage {
     pub tokens_cache_written: u64,
     /// Of the tokens written, those that were reasoning.
     pub tokens_reasoning: u64,
-    /// What they cost, by the setting `prices`.
+    /// What they cost, by the setting `prices`, or else in US dollars by the provider's list.
     pub cost: f64,
     /// Requests that `cost` leaves out, because the model had no price then.
     pub unpriced_calls: u64,

@@ -16,6 +16,9 @@ pub struct ProviderAccess {
     pub address: Option<String>,
     /// `None` selects the key that the server already has for exactly this address, if it has one.
     pub key: Option<String>,
+    /// The workspace of a key of Anthropic's. An empty text means none. `None` selects the one that is kept for this
+    /// address, unless a new key is given.
+    pub workspace: Option<String>,
 }
 
 /// The model for worlds that name none.
@@ -36,6 +39,8 @@ pub struct ModelStatus {
     pub is_connected: bool,
     /// A key was given with it, and is kept.
     pub keeps_key: bool,
+    /// The workspace that was given with it.
+    pub workspace: Option<String>,
     pub obstacle: Option<ConnectObstacle>,
     /// By provider, the variable that holds its key, where one is set.
     pub key_variables: BTreeMap<String, String>,
@@ -77,6 +82,8 @@ pub struct TypicalAnswer {
     pub check_cost: Option<f64>,
     /// True if the price is the provider's, in US dollars. Otherwise it comes from the setting `prices`.
     pub is_price_published: bool,
+    /// True if the model is known to ignore or refuse a temperature.
+    pub ignores_temperature: bool,
 }
 
 /// Why no model can be connected to this server while it runs.

@@ -47,8 +47,7 @@ pub(super) struct ClientSetup {
 impl ClientSetup {
     /// Fails if the model needs a key and there is none, or if the HTTP client can't be created.
     pub(super) fn transport(&self, named: &NamedModel) -> Result<Transport, ClientBuildError> {
-        let key = self.keys.of(named);
-        if key.is_none() && named.is_official() {
+        if self.keys.of(named).is_none() && named.is_official() {
             let (model, variable) = (named.name(), named.provider().key_variable());
             if self.keys.is_withheld_from(named) {
                 let address = named.base();
@@ -60,7 +59,7 @@ impl ClientSetup {
             }
             return Err(ClientBuildError::NoKey { model, variable });
         }
-        Transport::new(named.clone(), key, &self.options.for_model(named))
+        Transport::new(named.clone(), &self.keys, &self.options.for_model(named))
     }
 }
 

@@ -212,6 +212,10 @@ impl ErrorContext<'_> {
             {
                 "the text is too long for it to embed"
             }
+            _ if reported.is_about_workspace() => {
+                "the key needs the ID of a workspace that it may use: enter that in \"Connect a model\", or set \
+                 ANTHROPIC_WORKSPACE_ID"
+            }
             _ if kind == ModelFault::BadKey && self.key.is_none() => {
                 "it was sent no key: set a key that it accepts (llm_keys gives an address its own)"
             }
@@ -232,6 +236,14 @@ impl ErrorContext<'_> {
         let mut error = self.error(ModelFault::Refused, "withheld its reply (content filter)");
         error.provider_said = echoes::for_operator(reason, self.key, self.request);
         RequestFailure::processed(error)
+    }
+
+    /// A reply that can't be used, because it ended for this `reason` of the provider's.
+    pub(super) fn unfinished(&self, reason: &str) -> RequestFailure {
+        let mut failure =
+            self.garbage("did not finish its reply; try again, or name another model");
+        failure.error.provider_said = echoes::for_operator(reason, self.key, self.request);
+        failure
     }
 }
 

@@ -8,7 +8,7 @@ use reqwest::redirect::Policy;
 use reqwest::{RequestBuilder, Response};
 use serde::de::DeserializeOwned;
 
-use super::keys::ProviderKey;
+use super::keys::{ProviderKeys, WORKSPACE_HEADER};
 use super::options::ClientOptions;
 use super::spec::{NamedModel, Provider};
 
@@ -58,13 +58,13 @@ pub enum ClientBuildError {
 /// response stays small.
 pub(super) fn client(
     model: &NamedModel,
-    key: Option<&ProviderKey>,
+    keys: &ProviderKeys,
     options: &ClientOptions,
 ) -> Result<reqwest::Client, ClientBuildError> {
     let tls = tls().map_err(|error| ClientBuildError::Http(error.to_string()))?;
     let mut builder = reqwest::Client::builder()
         .tls_backend_preconfigured(tls)
-        .default_headers(headers(model.provider(), key)?)
+        .default_headers(headers(model, keys)?)
         .redirect(Policy::none())
         .no_gzip()
         .connect_timeout(options.connect_timeout)
@@ -130,14 +130,19 @@ fn tls() -> Result<rustls::ClientConfig, rustls::Error> {
     Ok(config)
 }
 
-fn headers(provider: Provider, key: Option<&ProviderKey>) -> Result<HeaderMap, ClientBuildError> {
+fn headers(model: &NamedModel, keys: &ProviderKeys) -> Result<HeaderMap, ClientBuildError> {
+    let provider = model.provider();
     let mut headers = HeaderMap::new();
     if provider == Provider::Anthropic {
         let version = HeaderValue::from_static(ANTHROPIC_VERSION);
         headers.insert("anthropic-version", version);
     }
+    if let Some(workspace) = keys.workspace_of(model) {
+        let value = HeaderValue::from_str(workspace.as_str()).expect("an ID is printable ASCII");
+        headers.insert(WORKSPACE_HEADER, value);
+    }
 
-    if let Some(key) = key {
+    if let Some(key) = keys.of(model) {
         let (name, text) = match provider {
             Provider::Gemini => ("x-goog-api-key", key.expose().to_owned()),
             Provider::Anthropic => ("x-api-key", key.expose().to_owned()),

@@ -1,5 +1,10 @@
 //! The providers' keys: from the environment or from files, and never printed.
 
+mod workspace;
+
+pub(super) use workspace::WORKSPACE_HEADER;
+pub use workspace::WorkspaceId;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io::Read;
@@ -103,6 +108,10 @@ pub struct ProviderKeys {
     held: BTreeMap<Provider, KeyEntry>,
     /// The first entry for an address counts.
     endpoints: Vec<EndpointKey>,
+    /// The workspace in [`WorkspaceId::VARIABLE`].
+    workspace: Option<WorkspaceId>,
+    /// An endpoint that has a workspace of its own.
+    endpoint_workspace: Option<(NamedModel, WorkspaceId)>,
 }
 
 /// An endpoint that gets a key of its own, or none, in place of its provider's.
@@ -140,10 +149,13 @@ pub enum KeyError {
     },
     #[error("{0} and {0}_FILE are both set; set one of them")]
     Twice(String),
+    #[error("{variable} holds no workspace ID: {0}", variable = WorkspaceId::VARIABLE)]
+    Workspace(&'static str),
 }
 
 impl ProviderKeys {
-    /// Reads each provider's [`Provider::key_variable`] through `lookup`, which returns an environment variable by name.
+    /// Reads each provider's [`Provider::key_variable`] and [`WorkspaceId::VARIABLE`] through `lookup`, which returns an
+    /// environment variable by name.
     pub fn from_lookup(lookup: impl Fn(&str) -> Option<String>) -> Result<Self, KeyError> {
         let mut keys = Self::default();
         for provider in Provider::ALL {
@@ -151,6 +163,10 @@ impl ProviderKeys {
                 keys = keys.with(provider, key, &from);
             }
         }
+
+        let workspace = lookup(WorkspaceId::VARIABLE).filter(|text| !text.trim().is_empty());
+        let workspace = workspace.as_deref().map(WorkspaceId::new).transpose();
+        keys.workspace = workspace.map_err(KeyError::Workspace)?;
         Ok(keys)
     }
 
@@ -194,6 +210,13 @@ impl ProviderKeys {
         self
     }
 
+    /// Names `workspace` to the endpoint of `at`, in place of the one in the variable.
+    #[must_use]
+    pub fn with_workspace(mut self, at: NamedModel, workspace: WorkspaceId) -> Self {
+        self.endpoint_workspace = Some((at, workspace));
+        self
+    }
+
     /// Sends the key of `provider` to the addresses of these models, and to no other.
     pub fn restrict(&mut self, provider: Provider, to: &[NamedModel]) {
         if let Some(held) = self.held.get_mut(&provider) {
@@ -232,6 +255,21 @@ impl ProviderKeys {
             Some(endpoint) => endpoint.key.as_ref(),
             None => self.entry_of(model).map(|held| &held.key),
         }
+    }
+
+    /// The workspace that is named in requests to `model`. The one in the variable goes with the key in Anthropic's
+    /// variable, and with any key to Anthropic's own address.
+    pub(super) fn workspace_of(&self, model: &NamedModel) -> Option<&WorkspaceId> {
+        if let Some((at, workspace)) = &self.endpoint_workspace
+            && at.shares_endpoint_with(model)
+        {
+            return Some(workspace);
+        }
+
+        let has_its_key = model.provider() == Provider::Anthropic
+            && self.of(model).is_some()
+            && (model.is_at_home() || !self.has_endpoint(model));
+        self.workspace.as_ref().filter(|_| has_its_key)
     }
 
     /// Returns where the key for `model` came from, for display.
@@ -290,6 +328,40 @@ mod tests {
         assert_eq!(keys.get(Provider::OpenAi).unwrap().expose(), "sk-from-file");
         assert_eq!(keys.origin(Provider::OpenAi), Some("OPENAI_API_KEY_FILE"));
         assert_eq!(keys.get(Provider::Ollama), None);
+    }
+
+    #[test]
+    fn a_workspace_is_named_only_where_its_key_goes() {
+        let at = |provider, address| NamedModel::new(provider, "m", address).unwrap();
+        let [proxy, other, own, page] = ["http://a:1", "http://b:1", "http://c:1", "http://d:1"]
+            .map(|address| at("anthropic", Some(address)));
+        let (home, openai) = (at("anthropic", None), at("openai", Some("http://a:1")));
+        let key = ProviderKey::new("own").ok();
+        let variables = [
+            ("ANTHROPIC_API_KEY", "shared"),
+            ("OPENAI_API_KEY", "shared"),
+            ("ANTHROPIC_WORKSPACE_ID", "wrkspc_1"),
+        ];
+        let mut keys = read(&variables)
+            .unwrap()
+            .with_endpoint(own.clone(), key.clone(), "page")
+            .with_endpoint(home.clone(), key, "page")
+            .with_workspace(page.clone(), WorkspaceId::new("wrkspc_2").unwrap());
+        keys.restrict(Provider::Anthropic, &[proxy.clone(), own.clone()]);
+
+        let named = [proxy, home, page, other, own, openai]
+            .map(|model| keys.workspace_of(&model).map_or("-", WorkspaceId::as_str));
+
+        assert_eq!(named.join(" "), "wrkspc_1 wrkspc_1 wrkspc_2 - - -");
+    }
+
+    #[test]
+    fn a_key_in_place_of_a_workspace_is_refused_without_being_repeated() {
+        let error = read(&[("ANTHROPIC_WORKSPACE_ID", "sk-ant-secret")]).unwrap_err();
+
+        let error = error.to_string();
+        assert!(error.contains("ANTHROPIC_WORKSPACE_ID"), "{error}");
+        assert!(!error.contains("secret"), "{error}");
     }
 
     #[test]

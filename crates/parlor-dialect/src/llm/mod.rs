@@ -61,7 +61,7 @@ mod wire;
 
 pub use breaker::BreakerOptions;
 pub use http::{ClientBuildError, install_tls};
-pub use keys::{KeyError, ProviderKey, ProviderKeys};
+pub use keys::{KeyError, ProviderKey, ProviderKeys, WorkspaceId};
 pub use meter::UsageMeter;
 pub use models::{ModelRefusal, Models, ScriptedWorlds, Wrap};
 pub use options::ClientOptions;

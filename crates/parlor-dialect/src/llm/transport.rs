@@ -36,7 +36,7 @@ use tracing::subscriber::NoSubscriber;
 use super::context::{ContextSize, ReportedContext};
 use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
-use super::keys::ProviderKey;
+use super::keys::{ProviderKey, ProviderKeys};
 use super::listing::ListEntry;
 use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, SentSettings};
 use super::ollama::ContextWindow;
@@ -122,10 +122,10 @@ pub(super) struct Transport {
 impl Transport {
     pub(super) fn new(
         model: NamedModel,
-        key: Option<&ProviderKey>,
+        keys: &ProviderKeys,
         options: &ClientOptions,
     ) -> Result<Self, ClientBuildError> {
-        let http = http::client(&model, key, options)?;
+        let http = http::client(&model, keys, options)?;
         let genai = genai::Client::builder()
             .with_reqwest(http.clone())
             .build()
@@ -134,7 +134,7 @@ impl Transport {
         Ok(Self {
             name: model.name(),
             host: model.host(),
-            key: key.cloned(),
+            key: keys.of(&model).cloned(),
             http,
             genai,
             plain: wire::target(&model, plain),

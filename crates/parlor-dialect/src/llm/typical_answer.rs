@@ -41,6 +41,8 @@ pub(super) async fn estimate(
         cost: price.map(|price| price.tokens.micros(tokens) / 1e6),
         check_tokens_in,
         check_cost: price.map(|price| price.tokens.micros(check) / 1e6),
+        ignores_temperature: model.ignores_temperature().await
+            || model.habits().refused_settings.contains(&"temperature"),
         is_price_published: price.is_some_and(|price| price.is_published),
     }
 }

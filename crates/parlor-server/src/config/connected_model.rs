@@ -3,7 +3,7 @@
 
 use crate::data_dir::replace_file;
 use anyhow::{Context, anyhow};
-use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey};
+use parlor_dialect::llm::{ModelSpec, NamedModel, ProviderKey, WorkspaceId};
 use parlor_os::private;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
@@ -13,17 +13,20 @@ use std::path::{Path, PathBuf};
 /// How the origin of such a model and its key is shown to people.
 pub const ORIGIN: &str = "connected on the page";
 
-/// A model, and the key that was given for its address.
+/// A model, and the key and workspace that were given for its address.
 #[derive(Debug, Clone)]
 pub struct ConnectedModel {
     pub model: NamedModel,
     pub key: Option<ProviderKey>,
+    pub workspace: Option<WorkspaceId>,
 }
 
 #[derive(Serialize, Deserialize)]
 struct ModelFile {
     llm: ModelSpec,
     key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    workspace: Option<String>,
 }
 
 impl ConnectedModel {
@@ -52,9 +55,11 @@ impl ConnectedModel {
     fn parse(text: &str) -> Option<Self> {
         let file: ModelFile = serde_json::from_str(text).ok()?;
         let key = file.key.as_deref().map(ProviderKey::new);
+        let workspace = file.workspace.as_deref().map(WorkspaceId::new);
         Some(Self {
             model: file.llm.named()?.clone(),
             key: key.transpose().ok()?,
+            workspace: workspace.transpose().ok()?,
         })
     }
 
@@ -62,6 +67,7 @@ impl ConnectedModel {
         let text = serde_json::to_string_pretty(&ModelFile {
             llm: ModelSpec::Named(self.model.clone()),
             key: self.key.as_ref().map(|key| key.expose().to_owned()),
+            workspace: self.workspace.as_ref().map(|id| id.as_str().to_owned()),
         })?;
         replace_file(&Self::path(data_dir), &text)
     }

@@ -31,10 +31,14 @@ impl Config {
             keys = keys.with_address(at, key, &from);
         }
 
-        if let Some(connected) = self.connected.clone()
-            && !(connected.model.is_at_home() && keys.get(connected.model.provider()).is_some())
-        {
-            keys = keys.with_endpoint(connected.model, connected.key, connected_model::ORIGIN);
+        if let Some(connected) = self.connected.clone() {
+            let model = connected.model;
+            if let Some(workspace) = connected.workspace {
+                keys = keys.with_workspace(model.clone(), workspace);
+            }
+            if !(model.is_at_home() && keys.get(model.provider()).is_some()) {
+                keys = keys.with_endpoint(model, connected.key, connected_model::ORIGIN);
+            }
         }
 
         for provider in Provider::ALL {

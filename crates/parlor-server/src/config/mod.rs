@@ -242,7 +242,7 @@ pub struct LocalAddresses {
     pub ollama: String,
     /// Where it looks for LM Studio.
     pub lm_studio: String,
-    /// Where it looks for llama.cpp.
+    /// Where it looks for llama.cpp. Several addresses are separated by commas, here as for the others.
     pub llama_cpp: String,
 }
 
@@ -579,7 +579,7 @@ impl Settings {
             llm_local: LocalAddresses {
                 ollama: "http://127.0.0.1:11434".into(),
                 lm_studio: "http://127.0.0.1:1234/v1".into(),
-                llama_cpp: "http://127.0.0.1:8080/v1".into(),
+                llama_cpp: "http://127.0.0.1:9931/v1,http://127.0.0.1:8080/v1".into(),
             },
             data_dir,
             spare_disk: false,

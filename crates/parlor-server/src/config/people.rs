@@ -82,6 +82,14 @@ impl Settings {
         }
     }
 
+    /// Prices without limits, for calls that no person has asked for.
+    pub fn price_rules(&self) -> anyhow::Result<SpendingRules> {
+        Ok(SpendingRules {
+            limits: PersonLimits::default(),
+            ..self.spending_rules()?
+        })
+    }
+
     /// Prices, and what one person may spend in a day.
     pub fn spending_rules(&self) -> anyhow::Result<SpendingRules> {
         let prices = &self.prices;

@@ -1,8 +1,10 @@
 //! Connects a language model to a server while it runs.
 
+mod local_programs;
+
+use crate::config::Config;
 use crate::config::connected_model::ConnectedModel;
 use crate::config::keys::ANY_MODEL;
-use crate::config::{Config, LocalAddresses};
 use crate::process::model_slot::{ConfiguredModels, ModelSlot};
 use crate::process::models;
 use crate::process::registry::WorldRegistry;
@@ -13,10 +15,10 @@ use parlor_dialect::llm::dialect::try_out;
 use parlor_dialect::llm::model::{ModelError, ModelFault};
 use parlor_dialect::llm::{
     ClientBuildError, ClientOptions, Clients, ModelSpec, NamedModel, Provider, ProviderKey,
-    ProviderKeys, SpecError,
+    ProviderKeys, SpecError, WorkspaceId,
 };
 use parlor_dialect::registry;
-use parlor_model::{Clock, World, container};
+use parlor_model::{Clock, World};
 use parlor_ports::model_connector::{
     ConnectError, ConnectObstacle, DefaultModel, LocalProvider, ModelConnector, ModelLimits,
     ModelStatus, ModelTrial, OwnLife, ProviderAccess, TypicalAnswer, takes_model,
@@ -94,8 +96,17 @@ impl LiveConnector {
 
         let kept = current.config.connected_model();
         let kept = kept.filter(|kept| kept.model.shares_endpoint_with(&model));
-        let key = key.or_else(|| kept?.key.clone());
-        Ok(ConnectedModel { model, key })
+        let workspace = match access.workspace.as_deref() {
+            Some(text) => workspace_in(text, model.provider())?,
+            // Another key may belong to another workspace.
+            None if key.is_some() => None,
+            None => kept.and_then(|kept| kept.workspace.clone()),
+        };
+        Ok(ConnectedModel {
+            key: key.or_else(|| kept?.key.clone()),
+            model,
+            workspace,
+        })
     }
 
     fn config_with(&self, connected: Option<ConnectedModel>) -> Config {
@@ -242,6 +253,8 @@ impl ModelConnector for LiveConnector {
             }),
             is_connected: connected.is_some(),
             keeps_key: connected.is_some_and(|connected| connected.key.is_some()),
+            workspace: connected
+                .and_then(|connected| Some(connected.workspace.as_ref()?.as_str().to_owned())),
             obstacle: self.check_can_connect().err(),
             key_variables: key_variables.collect(),
             warning: strangers::warning(&worlds, &current.config),
@@ -256,7 +269,7 @@ impl ModelConnector for LiveConnector {
         self.check_can_connect()?;
         let current = self.slot.current();
         let settings = &current.config.settings;
-        let mut endpoints = local_endpoints(&settings.llm_local)?;
+        let mut endpoints = local_programs::endpoints(&settings.llm_local)?;
         // Parlor lists its characters as models, and may itself be listening on llama.cpp's port.
         let own = format!("127.0.0.1:{}", settings.listen.port());
         endpoints.retain(|(_, endpoint)| endpoint.host() != own);
@@ -317,7 +330,7 @@ impl ModelConnector for LiveConnector {
             Some((access, name)) => {
                 let config = self.config_with(Some(self.candidate(access, name)?));
                 Some(Arc::new(
-                    models::unmetered(&config, self.clock.clone()).map_err(invalid)?,
+                    models::for_estimate(&config, self.clock.clone()).map_err(invalid)?,
                 ))
             }
             None => current.models.clone(),
@@ -337,40 +350,26 @@ fn non_empty(text: Option<&str>) -> Option<&str> {
     text.map(str::trim).filter(|text| !text.is_empty())
 }
 
+/// Reads the field for the workspace, which may be empty.
+fn workspace_in(text: &str, provider: Provider) -> Result<Option<WorkspaceId>, ConnectError> {
+    let workspace = match non_empty(Some(text)) {
+        None => return Ok(None),
+        Some(_) if provider != Provider::Anthropic => {
+            Err("only Anthropic has one, so leave it out")
+        }
+        Some(text) => WorkspaceId::new(text),
+    };
+    workspace
+        .map(Some)
+        .map_err(|why| ConnectError::Invalid(format!("that workspace can't be used: {why}")))
+}
+
 fn base_of(address: &str) -> &str {
     let address = address.trim_end_matches('/');
     REQUEST_PATHS
         .iter()
         .find_map(|path| address.strip_suffix(path))
         .unwrap_or(address)
-}
-
-/// The programs to look for, each with its title.
-fn local_endpoints(
-    addresses: &LocalAddresses,
-) -> Result<Vec<(&'static str, NamedModel)>, ConnectError> {
-    let programs = [
-        ("Ollama", Provider::Ollama, &addresses.ollama),
-        ("LM Studio", Provider::OpenAi, &addresses.lm_studio),
-        ("llama.cpp", Provider::OpenAi, &addresses.llama_cpp),
-    ];
-    let wanted = programs.into_iter().filter(|(.., at)| *at != "none");
-    let wanted = wanted.flat_map(|(title, provider, address)| {
-        // Loopback is tried in a container too, because the container may share the host's network.
-        let on_host = container::on_the_host(address).filter(|_| container::is_inside());
-        let addresses = [address.clone()].into_iter().chain(on_host);
-        addresses.map(move |address| (title, provider, address))
-    });
-
-    let endpoints = wanted.map(|(title, provider, address)| {
-        match NamedModel::new(provider.as_str(), ANY_MODEL, Some(&address)) {
-            Ok(endpoint) => Ok((title, endpoint)),
-            Err(_) => Err(ConnectError::Invalid(format!(
-                "setting 'llm_local': the address of {title} is invalid: write http://host:port, or none"
-            ))),
-        }
-    });
-    endpoints.collect()
 }
 
 /// Refuses models that the server would refuse to start with.

@@ -59,7 +59,7 @@ pub fn for_play(
     end: &Arc<EarlyEnd>,
 ) -> anyhow::Result<Option<Arc<Models>>> {
     let clock = Arc::new(SystemClock);
-    let meter = UsageMeter::new(store, clock.clone());
+    let meter = UsageMeter::with_rules(store, clock.clone(), config.settings.price_rules()?);
     meter.limit_server(config.settings.daily_limits());
     let metered = metered(meter);
     let end = end.clone();
@@ -83,11 +83,28 @@ fn wrapped(
 
 /// The models, without recording usage against their worlds.
 pub fn unmetered(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
+    with_options(config, options(config), clock)
+}
+
+/// The models for the estimate of one that the operator only considers, which its server should not load for that.
+pub(super) fn for_estimate(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Models> {
+    let options = ClientOptions {
+        loads_models: false,
+        ..options(config)
+    };
+    with_options(config, options, clock)
+}
+
+fn with_options(
+    config: &Config,
+    options: ClientOptions,
+    clock: Arc<dyn Clock>,
+) -> anyhow::Result<Models> {
     let settings = &config.settings;
     let keys = config.keys()?;
     let default = spec(settings, &keys)?;
     let dice = Dice::new(0, random_id());
-    let clients = Clients::new(keys, options(config), clock, dice);
+    let clients = Clients::new(keys, options, clock, dice);
     if !default.is_none() {
         clients
             .get(&default)
@@ -240,7 +257,7 @@ pub fn of_world(world: &World, settings: &Settings, keys: &ProviderKeys) -> Opti
 }
 
 /// If there is a cost limit, rejects any model that people talk with and that has no price, because it would count as
-/// free.
+/// free. A price in the provider's list is not enough, because the list may be unavailable.
 pub(crate) fn check_prices(worlds: &[Arc<World>], config: &Config) -> anyhow::Result<()> {
     let settings = &config.settings;
     if settings.limits.cost_per_person_day.is_none() {

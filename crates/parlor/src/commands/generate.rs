@@ -80,7 +80,8 @@ pub(crate) async fn run(config: &Config, args: GenerateArgs) -> anyhow::Result<E
     let scripted = producer(&world)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock);
     let store = open_store(config).await?;
-    let meter = UsageMeter::new(store.clone(), clock.clone());
+    let meter =
+        UsageMeter::with_rules(store.clone(), clock.clone(), config.settings.price_rules()?);
     let only = SingleAccount::of(&*store, &world, &args).await?;
 
     let authors = authors(config, &world, &meter, &clock)?;

@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use super::provider_error::ProviderError;
+use crate::llm::keys::WORKSPACE_HEADER;
 use crate::llm::model::ModelFault;
 use crate::llm::prompt_size::StatedSize;
 
@@ -224,6 +225,7 @@ impl ProviderError {
         let matched = SIGNS.iter().find(fits).map(|signs| signs.kind);
 
         match (status, matched) {
+            _ if self.is_about_workspace() => F::BadKey,
             (None | Some(429), _) if self.is_daily_quota => F::BudgetSpent,
             (None, matched) => matched.unwrap_or(F::ServerError),
             (Some(300..=399), _) => F::BadRequest,
@@ -241,6 +243,13 @@ impl ProviderError {
             (Some(409 | 424 | 499..), _) => F::ServerError,
             (Some(_), matched) => matched.unwrap_or(F::BadRequest),
         }
+    }
+
+    /// True if Anthropic wants the key's workspace to be named, or doesn't accept the one that was.
+    pub(super) fn is_about_workspace(&self) -> bool {
+        let text = self.text.to_lowercase();
+        let is_not_found = self.words.iter().any(|word| word == "not_found_error");
+        text.contains(WORKSPACE_HEADER) || is_not_found && text.starts_with("workspace ")
     }
 
     pub(super) fn is_out_of_memory(&self) -> bool {

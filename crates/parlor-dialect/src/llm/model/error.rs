@@ -150,9 +150,13 @@ impl ModelError {
 
     /// Appends the provider's own message to `account`, a description of this error. For the operator only.
     pub fn with_providers_words(&self, account: impl fmt::Display) -> String {
+        let account = account.to_string();
         match &self.provider_said {
+            Some(said) if account.ends_with(['.', '?', '!', '…']) => {
+                format!("{account} It says: {said}")
+            }
             Some(said) => format!("{account}. It says: {said}"),
-            None => account.to_string(),
+            None => account,
         }
     }
 
@@ -187,6 +191,15 @@ fn one_line(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_providers_words_follow_one_mark_of_punctuation() {
+        let mut error = ModelError::new(ModelFault::BadRequest, "refused");
+        error.provider_said = Some("No.".to_owned());
+
+        assert_eq!(error.with_providers_words("Why?"), "Why? It says: No.");
+        assert_eq!(error.with_providers_words("So"), "So. It says: No.");
+    }
 
     #[test]
     fn a_message_is_one_line_and_bounded() {

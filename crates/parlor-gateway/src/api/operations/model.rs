@@ -23,6 +23,9 @@ pub(crate) struct ModelState {
     connected: bool,
     /// A key was given with it, and is kept for its address.
     keeps_key: bool,
+    /// The ID of Anthropic's workspace, if one was given with it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    workspace: Option<String>,
     /// Why no model can be connected here; null if one can.
     #[schema(required = true)]
     obstacle: Option<ModelObstacle>,
@@ -67,12 +70,15 @@ pub(crate) struct ProviderRequest {
     address: Option<String>,
     /// If it is left out, the key that the server has for this very address is used.
     key: Option<String>,
+    /// The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
+    /// `key` are left out, the one that is kept for this address is used.
+    workspace: Option<String>,
 }
 
 /// A model, its provider, and how to get in.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-#[schema(example = json!({"provider": "openai", "model": "gpt-4o-mini"}))]
+#[schema(example = json!({"provider": "openai", "model": "gpt-6-luna"}))]
 pub(crate) struct ConnectRequest {
     /// `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`.
     provider: String,
@@ -82,6 +88,9 @@ pub(crate) struct ConnectRequest {
     address: Option<String>,
     /// If it is left out, the key that the server has for this very address is used.
     key: Option<String>,
+    /// The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
+    /// `key` are left out, the one that is kept for this address is used.
+    workspace: Option<String>,
 }
 
 /// The programs on the server's machine that serve models.
@@ -190,6 +199,8 @@ pub(crate) async fn discover_models(
 }
 
 /// List a provider's models
+///
+/// Leaves out those that can't chat, and those that the provider withdraws within 30 days.
 #[utoipa::path(post, path = "/api/model/list", tag = "operation",
     request_body = ProviderRequest,
     responses(
@@ -206,6 +217,7 @@ pub(crate) async fn list_provider_models(
         provider: request.provider,
         address: request.address,
         key: request.key,
+        workspace: request.workspace,
     };
     let items = app.models.list(&access).await?;
     Ok(Json(ProviderModels { items }))
@@ -240,6 +252,7 @@ impl ConnectRequest {
             provider: self.provider,
             address: self.address,
             key: self.key,
+            workspace: self.workspace,
         };
         (access, self.model)
     }
@@ -257,6 +270,7 @@ fn state(app: &AppState) -> Json<ModelState> {
         }),
         connected: status.is_connected,
         keeps_key: status.keeps_key,
+        workspace: status.workspace,
         obstacle: status.obstacle.map(|obstacle| ModelObstacle {
             code: code_of(&obstacle).to_owned(),
             detail: obstacle.to_string(),

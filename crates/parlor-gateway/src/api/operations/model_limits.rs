@@ -75,6 +75,8 @@ pub(crate) struct AnswerEstimate {
     /// `USD` for a price that the provider publishes; otherwise null.
     #[schema(required = true)]
     currency: Option<&'static str>,
+    /// True if the model is known to ignore or refuse a temperature.
+    ignores_temperature: bool,
 }
 
 /// The model's limits
@@ -113,7 +115,7 @@ pub(crate) async fn change_model_limits(
 
 /// Estimate an answer
 ///
-/// Asks the provider for the model's context size and price, which costs nothing.
+/// Asks the provider for the model's context size, price and parameters, which costs nothing.
 #[utoipa::path(post, path = "/api/model/estimate", tag = "operation",
     request_body = EstimateRequest,
     responses(
@@ -138,6 +140,7 @@ pub(crate) async fn estimate_answer(
         check_tokens_in: answer.check_tokens_in,
         check_cost: answer.check_cost,
         currency: answer.is_price_published.then_some("USD"),
+        ignores_temperature: answer.ignores_temperature,
     }))
 }
 
