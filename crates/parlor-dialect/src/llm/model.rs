@@ -232,6 +232,8 @@ pub struct ModelRequest {
 pub struct CacheMark {
     pub turn: usize,
     pub bytes: usize,
+    /// The length of the system text's beginning, which stays when the summaries at its end change.
+    pub lasting_system_bytes: usize,
 }
 
 impl CacheMark {
@@ -239,6 +241,7 @@ impl CacheMark {
         Self {
             turn: turns.len().saturating_sub(1),
             bytes: turns.last().map_or(0, |turn| turn.text.len()),
+            lasting_system_bytes: 0,
         }
     }
 }
@@ -339,7 +342,7 @@ pub struct Completion {
     pub calls: Vec<ToolCall>,
     /// One for each turn, in place of a reply, if the request wants them.
     pub embeddings: Vec<Embedding>,
-    /// The reply was truncated by the token limit.
+    /// The reply was truncated: by the token limit, or for a reason that is not a normal end.
     pub is_cut: bool,
     /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.
     pub tokens: TokenCount,

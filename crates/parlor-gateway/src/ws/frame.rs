@@ -107,7 +107,9 @@ pub(crate) fn state_in_words(state: AnswerState) -> &'static str {
         }
         AnswerState::Stopped => "You have stopped the answer.",
         AnswerState::BrokenOff => "The model broke off. Have it continue, or try again.",
-        AnswerState::CutOff => "The answer was cut off at its length limit (reply_tokens_max).",
+        AnswerState::CutOff => {
+            "The answer was cut off at its length limit (reply_tokens_max), or by the provider."
+        }
         AnswerState::TooSlow => {
             "The model was too slow. Try again, or ask whoever runs this server to raise llm_timeout."
         }

@@ -46,7 +46,7 @@ macro_rules! line_shape {
             /// Which of them `content` is, from 0.
             #[serde(skip_serializing_if = "Option::is_none")]
             chosen: Option<usize>,
-            /// True if `content` was cut off at the length limit. It can be continued.
+            /// True if `content` was cut off, at the length limit or by the provider. It can be continued.
             #[serde(skip_serializing_if = "std::ops::Not::not")]
             #[schema(required = false)]
             truncated: bool,

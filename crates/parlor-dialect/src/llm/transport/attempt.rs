@@ -81,7 +81,7 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// Reads the reply into `incoming`, and returns whether a token limit has truncated it.
+    /// Reads the reply into `incoming`, and returns whether it is truncated.
     pub(super) async fn run(
         &mut self,
         sink: Option<&mut dyn ReplySink>,
@@ -398,6 +398,13 @@ impl<'a> ModelAttempt<'a> {
             ReplyEnd::Closed | ReplyEnd::Complete => {}
         }
 
+        if let Some(reason) = facts.unfinished() {
+            if facts.is_invalid() || !self.can_be_continued() {
+                return Err(self.errors.unfinished(reason));
+            }
+            return self.check_size(0).map(|()| true);
+        }
+
         let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
         let request = &self.plan.request;
         let text = &self.incoming.text;
@@ -422,6 +429,20 @@ impl<'a> ModelAttempt<'a> {
             return Err(self.failure(ModelFault::Garbage, "sent an empty reply"));
         }
         self.check_size(0).map(|()| is_cut)
+    }
+
+    /// True if the reply is of use although it is unfinished: it is speech, which can be marked as truncated.
+    fn can_be_continued(&self) -> bool {
+        let request = &self.plan.request;
+        let text = &self.incoming.text;
+        let must_be_whole = request.schema.is_some()
+            || request.form.json.is_some()
+            || request.form.must_call()
+            || request.is_summary
+            || self.incoming.calls.lock().calls().next().is_some();
+        !must_be_whole
+            && !text.trim().is_empty()
+            && !is_all_thought(text, self.transport.begins_with_thoughts())
     }
 
     /// A failure after the model has read the prompt.

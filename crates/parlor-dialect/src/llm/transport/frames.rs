@@ -24,6 +24,22 @@ const STOPS: [&str; 4] = [
 ];
 /// The finish reasons that indicate a failure at OpenRouter, DeepSeek and vLLM.
 const FAILED_STOPS: [&str; 3] = ["error", "insufficient_system_resource", "abort"];
+/// The finish reasons of filters that the client library doesn't know: Gemini's, Bedrock's and GLM's.
+const FILTERED_STOPS: [&str; 6] = [
+    "ESCALATION",
+    "MODEL_ARMOR",
+    "PUP_LIMITED_DISABLED",
+    "content_filtered",
+    "guardrail_intervened",
+    "sensitive",
+];
+/// With this finish reason, Anthropic says to discard the reply and not to run its calls.
+const INVALID_STOP: &str = "schema_enforcement_failed";
+/// What some servers write while there is no finish reason yet.
+const UNSET_STOPS: [&str; 2] = ["null", "none"];
+/// Servers spell a normal end in many ways, such as `eos_token` and `END_OF_TURN`, but only with these words.
+const NORMAL_STOP_WORDS: &str = "call calls complete completed done end endoftext eog eos eot finish finished function \
+    id im natural normal of reason sequence sequences stop stopped string success text token tool turn use word words";
 const ERRORS: [&str; 3] = ["/error", "/choices/0/error", "/x_groq/error"];
 const REFUSALS: [&str; 2] = ["/choices/0/message/refusal", "/choices/0/delta/refusal"];
 
@@ -31,7 +47,7 @@ const REFUSALS: [&str; 2] = ["/choices/0/message/refusal", "/choices/0/delta/ref
 #[derive(Debug, Default)]
 pub(super) struct ReplyFacts {
     pub(super) tokens: TokensReported,
-    /// Why the model stopped, once it has.
+    /// Why the model stopped, once it has. [`StopReason::Other`] is any reason that doesn't mean a finished reply.
     pub(super) stop: Option<StopReason>,
     /// The provider's name for the reason why the reply is withheld.
     pub(super) filter: Option<String>,
@@ -65,8 +81,16 @@ impl ReplyFacts {
     }
 
     pub(super) fn stopped(&mut self, reason: &str) {
-        let stop = StopReason::from(reason.to_owned());
-        if matches!(stop, StopReason::ContentFilter(_)) {
+        let lower = reason.to_lowercase();
+        if UNSET_STOPS.contains(&lower.as_str()) {
+            return;
+        }
+
+        let stop = match StopReason::from(reason.to_owned()) {
+            StopReason::Other(reason) if is_normal_end(&lower) => StopReason::Completed(reason),
+            stop => stop,
+        };
+        if matches!(stop, StopReason::ContentFilter(_)) || FILTERED_STOPS.contains(&reason) {
             self.filter = Some(reason.to_owned());
         }
         if FAILED_STOPS.contains(&reason) {
@@ -74,6 +98,27 @@ impl ReplyFacts {
         }
         self.stop = Some(stop);
     }
+
+    /// The reason why the model stopped, if that is neither a normal end nor a limit of tokens.
+    pub(super) fn unfinished(&self) -> Option<&str> {
+        match &self.stop {
+            Some(StopReason::Other(reason)) => Some(reason),
+            _ => None,
+        }
+    }
+
+    /// True if the provider says that no part of the reply may be used.
+    pub(super) fn is_invalid(&self) -> bool {
+        self.unfinished() == Some(INVALID_STOP)
+    }
+}
+
+/// `reason` is in lower case.
+fn is_normal_end(reason: &str) -> bool {
+    let words = reason.split(|c: char| !c.is_alphanumeric());
+    let mut words = words.filter(|word| !word.is_empty()).peekable();
+    words.peek().is_some()
+        && words.all(|word| NORMAL_STOP_WORDS.split(' ').any(|known| known == word))
 }
 
 fn is_set(error: &Value) -> bool {

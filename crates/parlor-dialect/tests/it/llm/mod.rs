@@ -12,4 +12,5 @@ mod rounds;
 mod secrets;
 mod settings;
 mod spent;
+mod stops;
 mod support;
