@@ -246,9 +246,9 @@ pub(super) struct FollowsTable {
     /// With a table: whether its first row holds headings. Default: a guess, which is printed.
     #[schemars(with = "bool")]
     pub(super) headings: Option<bool>,
-    /// With a table: "pairs" if each row is one tie, "lists" if it is an account and all whom it follows. Default: a
-    /// guess, which is printed.
-    #[schemars(with = "String", extend("enum" = ["pairs", "lists"]))]
+    /// With a table: "pairs" if each row is one tie, "lists" if it is an account and all whom it follows, "matrix" for
+    /// an adjacency matrix. Default: a guess, which is printed.
+    #[schemars(with = "String", extend("enum" = ["pairs", "lists", "matrix"]))]
     pub(super) layout: Option<RowLayout>,
     /// With a file: the column of weights, by heading or by number from 1. A weight of 0 is no tie; false keeps such
     /// ties. Default: the file's own weights, or a guess, which is printed.

@@ -63,8 +63,8 @@ pub(crate) fn plain(cell: &str) -> Cow<'_, str> {
 /// The number or truth value in a cell that says how strong a tie is.
 pub(super) fn weight(cell: &str) -> Option<f64> {
     let number = match cell {
-        "0" | "False" | "FALSE" | "false" => 0.0,
-        "1" | "True" | "TRUE" | "true" => 1.0,
+        "0" | "False" | "FALSE" | "false" | "no" | "No" | "NO" => 0.0,
+        "1" | "True" | "TRUE" | "true" | "yes" | "Yes" | "YES" => 1.0,
         _ if cell.contains(',') => cell.replace(',', ".").parse().ok()?,
         _ => cell.parse().ok()?,
     };

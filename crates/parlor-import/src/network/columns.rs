@@ -1,7 +1,7 @@
 //! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
 use super::cells::is_missing;
-use super::headings::{columns_of, is_metadata, names_followers, word};
+use super::headings::{columns_of, is_metadata, names_followers, placeholder_numbers, word};
 use super::rows::{SAMPLE_ROWS, is_hashtag};
 use super::{ColumnChoice, NetworkOptions};
 use csv::StringRecord;
@@ -34,6 +34,8 @@ pub(super) struct ColumnLayout {
     pub(super) is_reversed: bool,
     pub(super) name_separator: Option<NameSeparator>,
     pub(super) weight: Option<usize>,
+    /// If true, a row whose weight is missing is no tie.
+    pub(super) needs_weight: bool,
     /// The column that says whether a follow is mutual, as Gephi writes it.
     pub(super) kind: Option<usize>,
     pub(super) ends: [String; 2],
@@ -236,12 +238,14 @@ pub(super) fn add_corner(sample: &mut [StringRecord]) -> bool {
     is_lacking
 }
 
-/// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it.
+/// Whether the first column numbers the rows and has no heading, as R's `write.table` leaves it. Beside R's own headings,
+/// it may name them instead.
 fn lacks_corner(rows: &[StringRecord]) -> bool {
     let Some((headings, body)) = rows.split_first() else {
         return false;
     };
     let is_whole = |cell: &str| cell.parse::<u64>().is_ok();
+    let has_placeholders = placeholder_numbers(&Vec::from_iter(headings)).is_some();
     let mut numbers = HashSet::new();
     let mut body = body.iter().filter(|row| !is_blank(row)).peekable();
     headings.len() > 1
@@ -249,7 +253,7 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
         && !headings.iter().any(is_number)
         && body.all(|row| {
             row.len() == headings.len() + 1
-                && is_whole(&row[0])
+                && (has_placeholders || is_whole(&row[0]))
                 && numbers.insert(&row[0])
                 && !row[headings.len()].is_empty()
                 && (headings.len() > 2

@@ -61,6 +61,24 @@ pub(super) const WEIGHTS: [&str; 8] = [
 const AROUND: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
 ];
+/// What programs put before a column's number if it has no name: `V1` and `X1` in R, and nothing in pandas.
+const PLACEHOLDERS: [&str; 7] = ["", "v", "x", "id", "var", "col", "column"];
+
+/// What stands before the numbers, if the headings count from 0 or 1: `friend` for `friend1, friend2`.
+pub(super) fn series_stem<'a>(headings: &[&'a str]) -> Option<&'a str> {
+    let first = headings.first()?;
+    let stem = first.strip_suffix(['0', '1'])?;
+    let mut numbered = (usize::from(first.ends_with('1'))..).zip(headings);
+    let is_series = numbered.all(|(number, heading)| *heading == format!("{stem}{number}"));
+    is_series.then_some(stem)
+}
+
+/// The numbers in headings that only count the columns, such as `V1, V2, V3`.
+pub(super) fn placeholder_numbers(headings: &[&str]) -> Option<Vec<String>> {
+    let stem = series_stem(headings).filter(|stem| PLACEHOLDERS.contains(&word(stem).as_str()))?;
+    let numbers = headings.iter().map(|heading| &heading[stem.len()..]);
+    Some(numbers.map(str::to_owned).collect())
+}
 
 /// A heading in lower case, without separators.
 pub(super) fn word(heading: &str) -> String {

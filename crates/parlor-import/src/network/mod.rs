@@ -1,5 +1,6 @@
 //! Reads who follows whom from a file: a table of pairs or lists, a matrix, GraphML, GEXF, GML or Pajek's format.
 
+mod ambiguity;
 mod builder;
 pub(crate) mod cells;
 mod columns;
@@ -14,6 +15,7 @@ mod pajek;
 mod rows;
 mod table;
 pub(crate) mod tally;
+mod ties;
 mod unsupported;
 mod weights;
 
@@ -53,6 +55,8 @@ pub enum RowLayout {
     Pairs,
     /// An account and all whom it follows.
     Lists,
+    /// An account's row of an adjacency matrix.
+    Matrix,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]

@@ -1,12 +1,13 @@
-//! Tables of ties: decides how one is laid out, and reads its rows.
+//! Tables of ties: decides how one is laid out.
 
+use super::ambiguity::{self, AllPairs};
 use super::builder::GraphBuilder;
-use super::cells::{entries, is_digits, is_nobody, is_rounded_id, weight, whole_number};
-use super::columns::{ColumnLayout, NameSeparator, add_corner, is_blank, is_number};
+use super::columns::{ColumnLayout, add_corner, is_number};
 use super::comments::Declared;
 use super::matrix::MatrixLayout;
-use super::rows::{SAMPLE_ROWS, TableRow, TableText, with_line_feeds};
-use super::{NetworkOptions, RowLayout, lists, weights};
+use super::rows::{TableText, with_line_feeds};
+use super::ties::{TableTies, TieReader};
+use super::{NetworkOptions, RowLayout, WeightChoice, lists, weights};
 use csv::StringRecord;
 
 /// How many rows are compared to find out what the columns hold.
@@ -20,7 +21,7 @@ pub(super) fn read(
     let text = with_line_feeds(text);
     let declared = Declared::above(&text)?;
     let table = TableText::new(&text);
-    if let Some(graph) = read_matrix(&table, &declared, options)? {
+    if let Some(graph) = read_matrix(&table, &declared, options, has_profile)? {
         return Ok(graph);
     }
 
@@ -28,14 +29,12 @@ pub(super) fn read(
     let mut layout = find_layout(&mut sample, &declared, options)?;
     let read_as = |layout: &mut ColumnLayout| {
         inspect_cells(layout, &sample, &declared, options)?;
-        let reader = TieReader {
-            layout,
-            declared: &declared,
-            has_profile,
-            graph: GraphBuilder::new(options),
-            first_mentions: 0,
-        };
-        reader.read(&table)
+        let ties = TieReader::new(layout, &declared, options, has_profile).read(&table)?;
+        if !check_all_pairs(&ties, layout, &sample, options)? {
+            return Ok((ties.graph, ties.first_mentions));
+        }
+        let ties = TieReader::new(layout, &declared, options, has_profile).read(&table)?;
+        Ok::<_, String>((ties.graph, ties.first_mentions))
     };
     let (mut graph, first_mentions) = read_as(&mut layout)?;
 
@@ -77,16 +76,22 @@ fn read_matrix(
     table: &TableText<'_>,
     declared: &Declared,
     options: &NetworkOptions,
+    has_profile: &dyn Fn(&str) -> bool,
 ) -> Result<Option<GraphBuilder>, String> {
+    let is_sure = options.layout == Some(RowLayout::Matrix);
+    if is_sure && options.columns.is_some() {
+        return Err("a matrix has no use for 'columns': take that out, or 'layout'".to_owned());
+    }
     let is_ruled_out = options.columns.is_some()
-        || options.layout.is_some()
+        || options.layout.is_some() && !is_sure
         || declared.size.is_some()
         || declared.is_adjacency_list;
-    if is_ruled_out {
-        return Ok(None);
-    }
-    let top: Vec<_> = table.trimmed().take(SAMPLE_ROWS).collect();
-    let Some(matrix) = MatrixLayout::find(table, &top) else {
+    let found = (!is_ruled_out).then(|| MatrixLayout::find(table, is_sure, has_profile));
+    let Some(matrix) = found.flatten() else {
+        if is_sure {
+            let wrong = "it is no matrix: give it one row and one column of numbers for each account, or take 'layout' out";
+            return Err(wrong.to_owned());
+        }
         return Ok(None);
     };
 
@@ -108,7 +113,7 @@ fn find_layout(
     options: &NetworkOptions,
 ) -> Result<ColumnLayout, String> {
     let has_size_row = declared.size.is_some();
-    let may_be_lists =
+    let mut may_be_lists =
         options.columns.is_none() && options.layout != Some(RowLayout::Pairs) && !has_size_row;
     if may_be_lists && declared.is_adjacency_list && options.headings != Some(true) {
         return Ok(lists::adjacency_list(0));
@@ -118,6 +123,11 @@ fn find_layout(
     let has_row_names = options.headings != Some(false) && !has_size_row && add_corner(sample);
     if has_row_names {
         options.headings = Some(true);
+    }
+
+    let is_guessed = may_be_lists && options.layout.is_none();
+    if is_guessed && ambiguity::layout_of_numbers(sample)? == Some(RowLayout::Pairs) {
+        may_be_lists = false;
     }
 
     let mut layout = match may_be_lists.then(|| lists::find(sample, &options)) {
@@ -165,6 +175,42 @@ fn inspect_cells(
     weights::find(layout, &body, options.weights.as_ref())
 }
 
+/// Refuses a list of all pairs whose column of ties is unknown. Returns true if the layout was changed for such a list,
+/// so that the table must be read again.
+fn check_all_pairs(
+    ties: &TableTies,
+    layout: &mut ColumnLayout,
+    sample: &[StringRecord],
+    options: &NetworkOptions,
+) -> Result<bool, String> {
+    if layout.is_list() || options.weights == Some(WeightChoice::Used(false)) {
+        return Ok(false);
+    }
+
+    let all_pairs = || AllPairs::of(&ties.graph, &ties.non_ties);
+    if layout.weight.is_none() {
+        let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
+        let columns = ambiguity::tie_columns(layout, &body);
+        return match (!columns.is_empty()).then(all_pairs).flatten() {
+            Some(pairs) => Err(pairs.refusal(layout, &columns)),
+            None => Ok(false),
+        };
+    }
+
+    let lacks_weights = !ties.graph.tally.missing_weights.is_empty();
+    let has_non_ties = lacks_weights || !ties.non_ties.is_empty();
+    let Some(pairs) = has_non_ties.then(all_pairs).flatten() else {
+        return Ok(false);
+    };
+    let may_be_mutual = pairs.is_one_triangle && options.directed.is_none();
+    if may_be_mutual {
+        let note = "each pair is listed once, and is read in that direction: write directed = false if ties go both ways";
+        layout.notes.push(note.to_owned());
+    }
+    layout.needs_weight = lacks_weights;
+    Ok(lacks_weights || may_be_mutual)
+}
+
 /// Whether a first row whose names never occur again is likely to be headings: it is if they are words, and such
 /// lone pairs are rare below it. `None` if the row is no tie, or the only one.
 fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
@@ -187,204 +233,4 @@ fn judge_first_row(graph: &GraphBuilder) -> Option<bool> {
         |(one, other): &&(u32, u32)| ties[*one as usize] + ties[*other as usize] == 2 * own;
     let are_words = graph.names.iter().take(2).all(|name| !is_number(name));
     Some(are_words && rest.iter().filter(is_lone).count() * 20 < rest.len())
-}
-
-/// Adds the rows of a table to a graph.
-struct TieReader<'a> {
-    layout: &'a ColumnLayout,
-    declared: &'a Declared,
-    has_profile: &'a dyn Fn(&str) -> bool,
-    graph: GraphBuilder,
-    /// How often the first two accounts were named.
-    first_mentions: usize,
-}
-
-impl TieReader<'_> {
-    /// Returns the graph, and how often its first two accounts were named.
-    fn read(mut self, table: &TableText<'_>) -> Result<(GraphBuilder, usize), String> {
-        let layout = self.layout;
-        let mut ends = layout.ends.clone();
-        if layout.is_reversed {
-            ends.reverse();
-        }
-        self.graph.ends = Some(ends);
-        self.graph.notes.extend_from_slice(&layout.notes);
-        self.graph.notes.extend(layout.unused_note());
-        if self.declared.is_bipartite {
-            let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
-            self.graph.notes.push(note.to_owned());
-        }
-
-        let mut rows = table.rows();
-        rows.width = layout.width;
-        if layout.may_have_hashtags {
-            rows.hashtags_from = layout.first;
-        }
-        while let Some(row) = rows.next()? {
-            if row.number <= layout.first || is_blank(row.cells) || is_filler(row.cells, layout) {
-                continue;
-            }
-            let place = || format!("line {}", row.line + table.skipped);
-            self.add_row(&row, &place)
-                .map_err(|wrong| format!("{} {wrong}", place()))?;
-        }
-
-        self.graph
-            .notes
-            .extend(rows.doubtful.map(|(line, is_data)| {
-                let how = if is_data {
-                    "ties: put a space after the # of a comment"
-                } else {
-                    "comments: put headings above them if they are ties"
-                };
-                format!(
-                    "rows like line {} begin with #, and are read as {how}",
-                    line + table.skipped
-                )
-            }));
-        Ok((self.graph, self.first_mentions))
-    }
-
-    /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `place`.
-    fn add_row(&mut self, row: &TableRow<'_>, place: &impl Fn() -> String) -> Result<(), String> {
-        let (layout, cells) = (self.layout, row.cells);
-        if cells.len() < 2 && !layout.is_list() {
-            return self.add_lone_name(cell(cells, 0), place);
-        }
-        if !layout.reads_rest && !cell(cells, layout.width).is_empty() {
-            self.graph.tally.wide_rows.add(|| format!("in {}", place()));
-        }
-
-        let first = self.account(cell(cells, layout.columns[0]), "", place)?;
-        let weight = layout
-            .weight
-            .map_or(row.weight, |it| weight(cell(cells, it)));
-        let is_undirected = |column| cell(cells, column).eq_ignore_ascii_case("undirected");
-        let is_mutual = self.declared.is_undirected
-            || self.declared.is_bipartite
-            || layout.kind.is_some_and(is_undirected);
-        let prefix = if self.declared.is_bipartite { "b" } else { "" };
-
-        let mut follow = |name: &str| {
-            let Some((own, other)) = first.zip(self.account(name, prefix, place)?) else {
-                return Ok(());
-            };
-            let ends = if layout.is_reversed {
-                (other, own)
-            } else {
-                (own, other)
-            };
-            if layout.weight.is_some() && weight.is_none() {
-                let missing = &mut self.graph.tally.missing_weights;
-                missing.add(|| format!("in {}", place()));
-            }
-            if self.graph.is_tie(weight, place) {
-                self.graph.follow(ends, is_mutual, place)?;
-            }
-            Ok::<_, String>(())
-        };
-
-        let last = if layout.reads_rest {
-            cells.len()
-        } else {
-            layout.columns[1] + 1
-        };
-        for column in (layout.columns[1]..last).chain(layout.more.iter().copied()) {
-            let names = cell(cells, column);
-            match layout.name_separator.filter(|_| !is_nobody(names)) {
-                None => follow(names)?,
-                Some(NameSeparator::Space) => names.split_whitespace().try_for_each(&mut follow)?,
-                Some(NameSeparator::Punctuation) => {
-                    entries(names).iter().try_for_each(|name| follow(name))?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Adds an account without ties, unless the row may be a title or a pair with the wrong separator.
-    fn add_lone_name(&mut self, name: &str, place: &impl Fn() -> String) -> Result<(), String> {
-        let is_first_row = self.layout.headings.is_none() && self.graph.names.is_empty();
-        if is_first_row || self.layout.columns[0] > 0 || name.contains([' ', '\t', ',', ';', '|']) {
-            return Err(
-                "has one name, but needs two: who follows, and who is followed. Check its separator, or write \
-                 layout = \"lists\" if it is an account without ties"
-                    .to_owned(),
-            );
-        }
-        self.graph
-            .tally
-            .lone_names
-            .add(|| format!("in {}", place()));
-        self.account(name, "", place).map(drop)
-    }
-
-    /// The account that a cell names, with `prefix` in front of its name. `None` for a missing value.
-    fn account(
-        &mut self,
-        cell: &str,
-        prefix: &str,
-        place: &impl Fn() -> String,
-    ) -> Result<Option<u32>, String> {
-        let name = unquoted(cell)?;
-        let tally = &mut self.graph.tally;
-        let example = || match name {
-            "" => format!("is an empty cell in {}", place()),
-            _ => format!("is '{name}' in {}", place()),
-        };
-        if is_nobody(name) {
-            if !(self.has_profile)(name) {
-                tally.missing_names.add(example);
-                return Ok(None);
-            }
-            tally.doubtful_names.add(example);
-        }
-
-        if is_rounded_id(name) {
-            return Err(format!(
-                "has the id {name}, which has lost its last digits, so accounts would be merged or split: export \
-                 the ids as text, in pandas by reading them with dtype=str"
-            ));
-        }
-        if name.strip_prefix('-').is_some_and(is_digits) {
-            tally.negative_names.add(example);
-        }
-
-        let whole = whole_number(name);
-        if whole.is_some() {
-            tally.float_names.add(example);
-        }
-        let name = whole.as_deref().unwrap_or(name);
-        let account = match prefix {
-            "" => self.graph.account(name)?,
-            _ => self.graph.account(&format!("{prefix}{name}"))?,
-        };
-        self.first_mentions += usize::from(account < 2);
-        Ok(Some(account))
-    }
-}
-
-/// True for a row of units or only separators, and for the headings of a second, concatenated file.
-fn is_filler(row: &StringRecord, layout: &ColumnLayout) -> bool {
-    let [follower, followed] = layout.columns.map(|column| cell(row, column));
-    let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1 && !layout.is_list();
-    let is_heading = layout.headings.as_ref().is_some_and(|headings| {
-        [follower, followed] == layout.columns.map(|column| cell(headings, column))
-            && !is_number(follower)
-    });
-    is_empty || is_heading
-}
-
-/// The trimmed text of a cell, which is empty if the row is too short to have it.
-fn cell(row: &StringRecord, column: usize) -> &str {
-    row.get(column).unwrap_or_default().trim()
-}
-
-/// Strips quotes that became part of a name because a space preceded them.
-fn unquoted(name: &str) -> Result<&str, String> {
-    let Some(inside) = name.strip_prefix('"') else {
-        return Ok(name);
-    };
-    let inside = inside.strip_suffix('"');
-    inside.ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
 }

@@ -17,6 +17,10 @@ impl Occurrences {
         self.count += 1;
     }
 
+    pub(super) fn is_empty(&self) -> bool {
+        self.count == 0
+    }
+
     /// `what (3, the first in line 7) outcome`, unless it never happened.
     pub(crate) fn note(&self, what: &str, outcome: &str) -> Option<String> {
         let count = grouped(self.count);
@@ -31,6 +35,8 @@ pub(crate) struct ReadingTally {
     pub(super) zero_weights: Occurrences,
     pub(super) negative_weights: Occurrences,
     pub(super) missing_weights: Occurrences,
+    /// Missing weights in a list of all pairs.
+    pub(super) unknown_pairs: Occurrences,
     /// Weights above zero, other than 1.
     pub(super) other_weights: Occurrences,
     pub(crate) missing_names: Occurrences,
@@ -71,6 +77,10 @@ impl ReadingTally {
             ),
             self.missing_weights
                 .note("ties without a weight", " count as follows"),
+            self.unknown_pairs.note(
+                "pairs without a weight",
+                " are no ties, because the file lists nearly every pair",
+            ),
             self.other_weights.note(
                 "ties with a weight other than 1",
                 " count like any other follow",

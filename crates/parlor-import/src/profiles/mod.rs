@@ -7,6 +7,7 @@ mod network;
 mod reader;
 mod records;
 mod values;
+mod write_table;
 
 pub(crate) use values::number as number_in;
 

@@ -93,6 +93,14 @@ impl ProfileReader {
 
     fn read(&mut self, mut layout: ProfileLayout, name: usize, table: ProfileTable) {
         let heading = |column: &usize| table.headings[*column].clone();
+        if table.has_row_names {
+            let message =
+                "the headings are one cell short, so the first column is read as R's row names";
+            let help = "add the missing heading if it is not";
+            self.profiles
+                .notes
+                .push(LineFinding::new(table.line, message, help));
+        }
         if let Some(column) = layout.drop_counts(&table.records) {
             let message = format!(
                 "'{}' seems to hold counts, and is not used",

@@ -1,13 +1,13 @@
 //! Parses a profiles file, table or JSON, into rows under headings.
 
 use super::fields::ProfileLayout;
-use super::{LineFinding, ProfileRecord};
+use super::{LineFinding, ProfileRecord, write_table};
 use crate::network::{csv_reader, is_space_or_invisible};
 use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-const SEPARATORS: [u8; 4] = *b"|\t;,";
+pub(super) const SEPARATORS: [u8; 4] = *b"|\t;,";
 /// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 20;
 /// Maximum number of distinct keys read from a JSON file.
@@ -20,6 +20,8 @@ pub(super) struct ProfileTable {
     pub(super) line: usize,
     pub(super) headings: Vec<String>,
     pub(super) records: Vec<ProfileRecord>,
+    /// The first column had no heading, as `write.table` leaves the names of its rows.
+    pub(super) has_row_names: bool,
 }
 
 /// Parses a text into rows, and reports those that are malformed.
@@ -55,7 +57,7 @@ fn is_remark(line: &str) -> bool {
     line.is_empty() || line.starts_with('#') || line.starts_with("//")
 }
 
-fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
+pub(super) fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
     let records = csv_reader(text, separator).into_records();
     let rows = records.map_while(Result::ok).map(move |row| {
         // The reader reports the position before any empty lines that it skipped.
@@ -91,32 +93,49 @@ fn without_spaces_before_quotes(text: &str, separator: u8) -> String {
     closed
 }
 
-fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
-    // Pick the heading row and the separator that give the most recognised columns.
+/// The heading row and the separator that give the most recognised columns. `None` if the text has no row.
+fn find_headings(text: &str) -> Option<(ProfileRecord, u8)> {
     let tried = SEPARATORS.into_iter().flat_map(|separator| {
         rows(text, separator).take(TITLE_ROWS_MAX).map(move |row| {
             let known = ProfileLayout::find(&row.cells).known();
             (known, std::cmp::Reverse(row.line), separator, row)
         })
     });
-    let Some((_, _, separator, heading)) =
-        tried.max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))
-    else {
+    let (known, _, separator, heading) =
+        tried.max_by_key(|(known, line, _, row)| (*known, *line, row.cells.len()))?;
+
+    let spaced = write_table::spaced_headings(text);
+    match spaced.filter(|row| ProfileLayout::find(&row.cells).known() >= known) {
+        Some(heading) => Some((heading, b' ')),
+        None => Some((heading, separator)),
+    }
+}
+
+fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
+    let Some((mut heading, separator)) = find_headings(text) else {
         let help = "write headings, and a profile in each line";
         problems.push(LineFinding::new(1, "the file is empty", help));
         return ProfileTable::default();
     };
 
-    let text = without_spaces_before_quotes(text, separator);
-    let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
-    let mut records = Vec::new();
-    for row in rows(&text, separator).filter(|row| row.line > heading.line) {
-        let is_note =
-            row.cell(0).starts_with('#') && row.cells.iter().skip(1).all(String::is_empty);
-        if is_note || row.cells == heading.cells {
-            continue;
-        }
+    let text = write_table::with_doubled_quotes(text, separator);
+    let text = match separator {
+        b' ' => write_table::with_single_spaces(&text),
+        _ => without_spaces_before_quotes(&text, separator),
+    };
+    let is_profile = |row: &ProfileRecord| {
+        let is_note = row.cell(0).starts_with('#')
+            && (separator == b' ' || row.cells.iter().skip(1).all(String::is_empty));
+        row.line > heading.line && !is_note && row.cells != heading.cells
+    };
+    let records: Vec<_> = rows(&text, separator).filter(is_profile).collect();
+    let has_row_names = write_table::has_row_names(&text, separator, &heading, &records);
+    if has_row_names {
+        heading.cells.insert(0, String::new());
+    }
 
+    let has_odd_quotes = !text.matches('"').count().is_multiple_of(2);
+    for row in &records {
         let count = row.cells.len();
         let columns = heading.cells.len();
         if row.cells.iter().skip(columns).any(|cell| !cell.is_empty()) {
@@ -124,18 +143,23 @@ fn from_table(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
             let message = format!("this line has {count} cells under {columns} headings");
             let help = format!("put quotes around a text that has {separator:?} in it");
             problems.push(LineFinding::new(row.line, message, help));
-        } else if (has_odd_quotes || count < columns) && swallows_rows(&row, separator, columns) {
+        } else if (has_odd_quotes || count < columns) && swallows_rows(row, separator, columns) {
             let message = "quotes begin here that are not closed in this profile";
             let help = "close them, and write a quote inside a text twice";
             problems.push(LineFinding::new(row.line, message, help));
+        } else if separator == b' ' && count < columns {
+            let message = format!("this line has {count} cells under {columns} headings");
+            let help =
+                "write NA for a missing value, because spaces can't show which cell is empty";
+            problems.push(LineFinding::new(row.line, message, help));
         }
-        records.push(row);
     }
 
     ProfileTable {
         line: heading.line,
         headings: heading.cells,
         records,
+        has_row_names,
     }
 }
 
@@ -184,6 +208,7 @@ fn from_json(text: &str, problems: &mut Vec<LineFinding>) -> ProfileTable {
         line,
         headings: keys.into_iter().collect(),
         records,
+        has_row_names: false,
     }
 }
 

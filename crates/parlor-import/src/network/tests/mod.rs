@@ -1,4 +1,5 @@
 mod cells;
+mod r_tables;
 
 use super::*;
 use proptest::prelude::*;

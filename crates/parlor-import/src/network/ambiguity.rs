@@ -1,0 +1,165 @@
+//! Refuses the tables that would become another network if they were read as ties, and names the setting that decides.
+
+use super::RowLayout;
+use super::builder::GraphBuilder;
+use super::cells::{is_missing, weight};
+use super::columns::{ColumnLayout, is_number, shown};
+use super::headings::placeholder_numbers;
+use super::lists::filled;
+use super::matrix::{LIST_COLUMNS_MAX, is_binary};
+use csv::StringRecord;
+use foldhash::{HashMap, HashSet};
+
+/// A list that has this share of the possible pairs counts as a list of all pairs. The rest may have been missing values.
+const ALL_PAIRS_PERCENT: usize = 75;
+
+/// Looks at a table that was not taken as a matrix. Returns its layout if only its numbers can tell, and `None` if the
+/// usual guesses apply.
+pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLayout>, String> {
+    let rows = filled(sample);
+    let Some((first, body)) = rows.split_first().filter(|(_, body)| body.len() > 1) else {
+        return Ok(None);
+    };
+    let width = body[0].len();
+    if body.iter().any(|row| row.len() != width) {
+        return Ok(None);
+    }
+
+    let has_only_binary = |skipped: usize| {
+        let cells = || body.iter().flat_map(|row| row.iter().skip(skipped));
+        width >= skipped + 3 && cells().all(is_binary) && !cells().all(is_missing)
+    };
+    if has_only_binary(0) || has_only_binary(1) {
+        return Err(
+            "its cells are 0 and 1, but its rows and columns are not the same accounts: give a matrix one row and one \
+             column for each account, and nothing else, or write layout = \"pairs\" if each row is one tie"
+                .to_owned(),
+        );
+    }
+
+    if first.len() != width {
+        return Ok(None);
+    }
+    let skipped = usize::from(first[0].is_empty());
+    let headings: Vec<_> = first.iter().skip(skipped).collect();
+    let mut cells = body.iter().flat_map(|row| row.iter().skip(skipped));
+    if headings.len() < 3 || placeholder_numbers(&headings).is_none() || !cells.all(is_number) {
+        return Ok(None);
+    }
+
+    if headings.len() > LIST_COLUMNS_MAX
+        || body.len() == headings.len()
+        || may_be_lists(body, skipped)
+    {
+        return Err(format!(
+            "its headings ({}) don't say what its numbers are: write layout = \"pairs\" if each row is one tie, \
+             \"lists\" if it is an account and all whom it follows, or \"matrix\"",
+            shown(&headings.into_iter().collect())
+        ));
+    }
+    Ok(Some(RowLayout::Pairs))
+}
+
+/// Whether each row may stand for one account, which its first cell names. `skipped` is 1 if that cell has no heading.
+fn may_be_lists(body: &[&StringRecord], skipped: usize) -> bool {
+    let firsts: HashSet<_> = body.iter().map(|row| &row[0]).collect();
+    if skipped == 0 {
+        return body[0].len() > 3 && firsts.len() == body.len();
+    }
+
+    // A list of ties usually has many more rows than accounts.
+    let named: HashSet<_> = body.iter().flat_map(|row| [&row[1], &row[2]]).collect();
+    2 * named.len() >= firsts.len()
+}
+
+/// A list that has a row for every pair of accounts, or for every pair within each of several groups.
+pub(super) struct AllPairs {
+    /// No pair is there in both directions.
+    pub(super) is_one_triangle: bool,
+}
+
+impl AllPairs {
+    pub(super) fn of(graph: &GraphBuilder, non_ties: &[(u32, u32)]) -> Option<Self> {
+        let pairs = graph.follows.iter().chain(non_ties);
+        let mut pairs: Vec<_> = pairs.filter(|(one, other)| one != other).copied().collect();
+        pairs.sort_unstable();
+        pairs.dedup();
+        let ordered = pairs.len();
+        for pair in &mut pairs {
+            *pair = (pair.0.min(pair.1), pair.0.max(pair.1));
+        }
+        pairs.sort_unstable();
+        pairs.dedup();
+
+        // Two accounts that have only each other are no evidence.
+        let sizes = group_sizes(graph.names.len(), &pairs);
+        let couples = sizes.iter().filter(|size| **size == 2).count();
+        let groups = sizes.iter().filter(|size| **size > 2);
+        let possible: usize = groups.map(|size| size * (size - 1) / 2).sum();
+        let is_complete = (pairs.len() - couples) * 100 >= possible * ALL_PAIRS_PERCENT;
+        (possible > 0 && is_complete).then_some(Self {
+            is_one_triangle: ordered == pairs.len(),
+        })
+    }
+
+    /// The refusal of a list whose ties may be in one of these columns.
+    pub(super) fn refusal(&self, layout: &ColumnLayout, columns: &[usize]) -> String {
+        let headings = layout.headings.as_ref();
+        let values: StringRecord = columns
+            .iter()
+            .map(|column| match headings.and_then(|all| all.get(*column)) {
+                None | Some("") => (column + 1).to_string(),
+                Some(heading) => format!("{heading:?}"),
+            })
+            .map(|value| format!("weights = {value}"))
+            .collect();
+        let direction = if self.is_one_triangle {
+            ". Each pair is there once, so add directed = false if ties go both ways"
+        } else {
+            ""
+        };
+        format!(
+            "it lists nearly every pair of accounts, so everybody would follow everybody: name the column that says \
+             which pairs are ties ({}), or write weights = false if they all are{direction}",
+            shown(&values)
+        )
+    }
+}
+
+/// The sizes of the groups of accounts that `pairs` connect.
+fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
+    fn root(parents: &mut [usize], mut account: usize) -> usize {
+        while parents[account] != account {
+            parents[account] = parents[parents[account]];
+            account = parents[account];
+        }
+        account
+    }
+
+    let mut parents: Vec<_> = (0..accounts).collect();
+    for (one, other) in pairs {
+        let one = root(&mut parents, *one as usize);
+        parents[one] = root(&mut parents, *other as usize);
+    }
+
+    let mut sizes = HashMap::default();
+    for account in 0..accounts {
+        *sizes.entry(root(&mut parents, account)).or_default() += 1;
+    }
+    sizes.into_values().collect()
+}
+
+/// The unused columns that may say which rows are ties. A single 0 among larger numbers begins a count or a time.
+pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<usize> {
+    let may_hold_ties = |column: &usize| {
+        let cells = || body.iter().filter_map(|row| row.get(*column));
+        let numbers = cells().filter_map(weight).count();
+        let missing = cells().filter(|cell| is_missing(cell)).count();
+        let non_ties = missing + cells().filter(|cell| weight(cell) == Some(0.0)).count();
+        numbers > 0
+            && numbers + missing == cells().count()
+            && (non_ties > 1 || non_ties == 1 && cells().all(is_binary))
+    };
+    let unused = (0..layout.width).filter(|column| !layout.reads(*column));
+    unused.filter(may_hold_ties).collect()
+}

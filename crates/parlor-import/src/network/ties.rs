@@ -1,0 +1,243 @@
+//! Reads the rows of a table of ties, once its layout is known.
+
+use super::NetworkOptions;
+use super::builder::GraphBuilder;
+use super::cells::{entries, is_digits, is_nobody, is_rounded_id, weight, whole_number};
+use super::columns::{ColumnLayout, NameSeparator, is_blank, is_number};
+use super::comments::Declared;
+use super::rows::{TableRow, TableText};
+use csv::StringRecord;
+
+/// Adds the rows of a table to a graph.
+pub(super) struct TieReader<'a> {
+    layout: &'a ColumnLayout,
+    declared: &'a Declared,
+    has_profile: &'a dyn Fn(&str) -> bool,
+    graph: GraphBuilder,
+    non_ties: Vec<(u32, u32)>,
+    first_mentions: usize,
+}
+
+/// What the rows of a table hold.
+pub(super) struct TableTies {
+    pub(super) graph: GraphBuilder,
+    /// The pairs whose weight is 0.
+    pub(super) non_ties: Vec<(u32, u32)>,
+    /// How often the first two accounts were named.
+    pub(super) first_mentions: usize,
+}
+
+impl<'a> TieReader<'a> {
+    pub(super) fn new(
+        layout: &'a ColumnLayout,
+        declared: &'a Declared,
+        options: &NetworkOptions,
+        has_profile: &'a dyn Fn(&str) -> bool,
+    ) -> Self {
+        Self {
+            layout,
+            declared,
+            has_profile,
+            graph: GraphBuilder::new(options),
+            non_ties: Vec::new(),
+            first_mentions: 0,
+        }
+    }
+
+    pub(super) fn read(mut self, table: &TableText<'_>) -> Result<TableTies, String> {
+        let layout = self.layout;
+        let mut ends = layout.ends.clone();
+        if layout.is_reversed {
+            ends.reverse();
+        }
+        self.graph.ends = Some(ends);
+        self.graph.notes.extend_from_slice(&layout.notes);
+        self.graph.notes.extend(layout.unused_note());
+        if self.declared.is_bipartite {
+            let note = "the two columns number different things, so those of the second are called b1, b2 and so on";
+            self.graph.notes.push(note.to_owned());
+        }
+
+        let mut rows = table.rows();
+        rows.width = layout.width;
+        if layout.may_have_hashtags {
+            rows.hashtags_from = layout.first;
+        }
+        while let Some(row) = rows.next()? {
+            if row.number <= layout.first || is_blank(row.cells) || is_filler(row.cells, layout) {
+                continue;
+            }
+            let place = || format!("line {}", row.line + table.skipped);
+            self.add_row(&row, &place)
+                .map_err(|wrong| format!("{} {wrong}", place()))?;
+        }
+
+        self.graph
+            .notes
+            .extend(rows.doubtful.map(|(line, is_data)| {
+                let how = if is_data {
+                    "ties: put a space after the # of a comment"
+                } else {
+                    "comments: put headings above them if they are ties"
+                };
+                format!(
+                    "rows like line {} begin with #, and are read as {how}",
+                    line + table.skipped
+                )
+            }));
+        Ok(TableTies {
+            graph: self.graph,
+            non_ties: self.non_ties,
+            first_mentions: self.first_mentions,
+        })
+    }
+
+    /// Adds a row's accounts and follows. An error is the rest of a sentence that begins with the row's `place`.
+    fn add_row(&mut self, row: &TableRow<'_>, place: &impl Fn() -> String) -> Result<(), String> {
+        let (layout, cells) = (self.layout, row.cells);
+        if cells.len() < 2 && !layout.is_list() {
+            return self.add_lone_name(cell(cells, 0), place);
+        }
+        if !layout.reads_rest && !cell(cells, layout.width).is_empty() {
+            self.graph.tally.wide_rows.add(|| format!("in {}", place()));
+        }
+
+        let first = self.account(cell(cells, layout.columns[0]), "", place)?;
+        let weight = layout
+            .weight
+            .map_or(row.weight, |it| weight(cell(cells, it)));
+        let is_undirected = |column| cell(cells, column).eq_ignore_ascii_case("undirected");
+        let is_mutual = self.declared.is_undirected
+            || self.declared.is_bipartite
+            || layout.kind.is_some_and(is_undirected);
+        let prefix = if self.declared.is_bipartite { "b" } else { "" };
+
+        let mut follow = |name: &str| {
+            let Some((own, other)) = first.zip(self.account(name, prefix, place)?) else {
+                return Ok(());
+            };
+            let ends = if layout.is_reversed {
+                (other, own)
+            } else {
+                (own, other)
+            };
+            if layout.weight.is_some() && weight.is_none() {
+                let tally = &mut self.graph.tally;
+                if layout.needs_weight {
+                    tally.unknown_pairs.add(|| format!("in {}", place()));
+                    return Ok(());
+                }
+                tally.missing_weights.add(|| format!("in {}", place()));
+            }
+            if self.graph.is_tie(weight, place) {
+                self.graph.follow(ends, is_mutual, place)?;
+            } else {
+                self.non_ties.push(ends);
+            }
+            Ok::<_, String>(())
+        };
+
+        let last = if layout.reads_rest {
+            cells.len()
+        } else {
+            layout.columns[1] + 1
+        };
+        for column in (layout.columns[1]..last).chain(layout.more.iter().copied()) {
+            let names = cell(cells, column);
+            match layout.name_separator.filter(|_| !is_nobody(names)) {
+                None => follow(names)?,
+                Some(NameSeparator::Space) => names.split_whitespace().try_for_each(&mut follow)?,
+                Some(NameSeparator::Punctuation) => {
+                    entries(names).iter().try_for_each(|name| follow(name))?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds an account without ties, unless the row may be a title or a pair with the wrong separator.
+    fn add_lone_name(&mut self, name: &str, place: &impl Fn() -> String) -> Result<(), String> {
+        let is_first_row = self.layout.headings.is_none() && self.graph.names.is_empty();
+        if is_first_row || self.layout.columns[0] > 0 || name.contains([' ', '\t', ',', ';', '|']) {
+            return Err(
+                "has one name, but needs two: who follows, and who is followed. Check its separator, or write \
+                 layout = \"lists\" if it is an account without ties"
+                    .to_owned(),
+            );
+        }
+        self.graph
+            .tally
+            .lone_names
+            .add(|| format!("in {}", place()));
+        self.account(name, "", place).map(drop)
+    }
+
+    /// The account that a cell names, with `prefix` in front of its name. `None` for a missing value.
+    fn account(
+        &mut self,
+        cell: &str,
+        prefix: &str,
+        place: &impl Fn() -> String,
+    ) -> Result<Option<u32>, String> {
+        let name = unquoted(cell)?;
+        let tally = &mut self.graph.tally;
+        let example = || match name {
+            "" => format!("is an empty cell in {}", place()),
+            _ => format!("is '{name}' in {}", place()),
+        };
+        if is_nobody(name) {
+            if !(self.has_profile)(name) {
+                tally.missing_names.add(example);
+                return Ok(None);
+            }
+            tally.doubtful_names.add(example);
+        }
+
+        if is_rounded_id(name) {
+            return Err(format!(
+                "has the id {name}, which has lost its last digits, so accounts would be merged or split: export \
+                 the ids as text, in pandas by reading them with dtype=str"
+            ));
+        }
+        if name.strip_prefix('-').is_some_and(is_digits) {
+            tally.negative_names.add(example);
+        }
+
+        let whole = whole_number(name);
+        if whole.is_some() {
+            tally.float_names.add(example);
+        }
+        let name = whole.as_deref().unwrap_or(name);
+        let account = match prefix {
+            "" => self.graph.account(name)?,
+            _ => self.graph.account(&format!("{prefix}{name}"))?,
+        };
+        self.first_mentions += usize::from(account < 2);
+        Ok(Some(account))
+    }
+}
+
+/// True for a row of units or only separators, and for the headings of a second, concatenated file.
+fn is_filler(row: &StringRecord, layout: &ColumnLayout) -> bool {
+    let [follower, followed] = layout.columns.map(|column| cell(row, column));
+    let is_empty = follower.is_empty() && followed.is_empty() && row.len() > 1 && !layout.is_list();
+    let is_heading = layout.headings.as_ref().is_some_and(|headings| {
+        [follower, followed] == layout.columns.map(|column| cell(headings, column))
+            && !is_number(follower)
+    });
+    is_empty || is_heading
+}
+
+/// The trimmed text of a cell, which is empty if the row is too short to have it.
+fn cell(row: &StringRecord, column: usize) -> &str {
+    row.get(column).unwrap_or_default().trim()
+}
+
+/// Strips quotes that became part of a name because a space preceded them.
+fn unquoted(name: &str) -> Result<&str, String> {
+    let Some(inside) = name.strip_prefix('"') else {
+        return Ok(name);
+    };
+    let inside = inside.strip_suffix('"');
+    inside.ok_or_else(|| "has quotes that are not closed: put no space in front of them".to_owned())
+}
