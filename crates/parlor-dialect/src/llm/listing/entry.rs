@@ -14,6 +14,10 @@ use tokio::sync::Mutex;
 const LIST_TIME_MAX: Duration = Duration::from_secs(5);
 /// Prices and parameters change rarely.
 const TERMS_KNOWN_FOR: Duration = Duration::from_secs(3_600);
+/// A list that can't be read is tried again at once, so that a short fault leaves no calls without a price. After this
+/// many failures in a row, or after a slow one, it is left alone for [`UNREADABLE_FOR`].
+const FAILURES_MAX: u32 = 5;
+const SLOW_FAILURE: Duration = Duration::from_secs(1);
 const UNREADABLE_FOR: Duration = Duration::from_secs(60);
 
 /// Caches a model's entry in its server's list.
@@ -26,7 +30,8 @@ struct ListReading {
     /// Null if the list lacks the model, or has never been read.
     entry: Arc<Value>,
     at: Instant,
-    has_failed: bool,
+    /// How many readings in a row have failed.
+    failures: u32,
 }
 
 impl ListEntry {
@@ -47,8 +52,14 @@ impl ListEntry {
             return Arc::clone(&reading.entry);
         }
 
+        let began = Instant::now();
         let request = http.get(address(model)).timeout(LIST_TIME_MAX);
         let list = http::json::<Value>(request, LIST_BYTES_MAX).await;
+        let failures = match &list {
+            Ok(_) => 0,
+            Err(_) if began.elapsed() > SLOW_FAILURE => FAILURES_MAX,
+            Err(_) => latest.as_ref().map_or(0, |old| old.failures) + 1,
+        };
         let entry = match &list {
             Ok(list) => Arc::new(entry_of(list, model.model()).cloned().unwrap_or_default()),
             Err(_) => latest.take().map(|old| old.entry).unwrap_or_default(),
@@ -56,7 +67,7 @@ impl ListEntry {
         *latest = Some(ListReading {
             entry: Arc::clone(&entry),
             at: Instant::now(),
-            has_failed: list.is_err(),
+            failures,
         });
         entry
     }
@@ -87,8 +98,12 @@ impl ListEntry {
 
 impl ListReading {
     fn is_recent(&self, age_max: Duration) -> bool {
-        let age = self.at.elapsed();
-        age < age_max && (!self.has_failed || age < UNREADABLE_FOR)
+        let holds_for = match self.failures {
+            0 => age_max,
+            1..FAILURES_MAX => Duration::ZERO,
+            _ => age_max.min(UNREADABLE_FOR),
+        };
+        self.at.elapsed() < holds_for
     }
 }
 
