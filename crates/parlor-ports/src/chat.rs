@@ -2,6 +2,7 @@
 //! updates, whoever caused them and in whichever process.
 
 use crate::cache::SessionHolder;
+use crate::dialect::SummaryCost;
 use crate::error::{PortError, PortResult};
 use crate::talk::command::{TalkCommand, TalkOutcome};
 use crate::talk::connection::{TalkConnection, TalkSlot};
@@ -9,7 +10,8 @@ use crate::talk::turn::TurnNews;
 use async_trait::async_trait;
 use parlor_model::room::RoomLine;
 use parlor_model::room::TalkSetup;
-use parlor_model::{AnswerState, ConversationId, MessageId, Session, SessionLine, Slug};
+use parlor_model::transcript::ChatTranscript;
+use parlor_model::{AnswerState, Character, ConversationId, MessageId, Session, SessionLine, Slug};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use std::time::Duration;
@@ -122,6 +124,15 @@ pub enum ChatError {
     Port(#[from] PortError),
 }
 
+/// What the summaries of an imported chat will take.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct ImportCost {
+    /// For what its characters know of the person, which is brought up to date in any talk with them.
+    pub memory: SummaryCost,
+    /// For its story so far, which is summarized only if the imported talk is continued.
+    pub story: SummaryCost,
+}
+
 /// Where people talk with characters.
 #[async_trait]
 pub trait Chat: Send + Sync {
@@ -166,6 +177,14 @@ pub trait Chat: Send + Sync {
     /// # Errors
     /// [`ChatError::TooFast`].
     async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), ChatError>;
+
+    /// Estimates the summaries of a chat that is imported for `partner`. They cost nothing if no model speaks for it.
+    async fn import_cost(
+        &self,
+        world: &Slug,
+        partner: &Arc<Character>,
+        transcript: &ChatTranscript,
+    ) -> ImportCost;
 
     /// Leaves. The session is closed when nobody else is in it.
     async fn leave(&self, slot: TalkSlot);

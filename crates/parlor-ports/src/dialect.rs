@@ -5,7 +5,9 @@ use async_trait::async_trait;
 pub use parlor_model::Utterance;
 use parlor_model::past_talks::Embedding;
 use parlor_model::prompt::PromptOutline;
-use parlor_model::{Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct};
+use parlor_model::{
+    Character, LineKey, Mood, Name, Prompt, PromptLine, Roll, SpeechAct, TokenCount,
+};
 use std::sync::Arc;
 use tokio::sync::mpsc;
 use uuid::Uuid;
@@ -98,6 +100,29 @@ pub struct MemoryRoom {
     pub relevant_tokens: usize,
 }
 
+/// An estimate of what it takes to summarize lines. The model's reasoning is not included.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct SummaryCost {
+    pub calls: u64,
+    pub tokens: TokenCount,
+    /// `None` if no price is known.
+    pub money: Option<f64>,
+    /// True if the price is the provider's, in US dollars. Otherwise it comes from the setting `prices`.
+    pub is_price_published: bool,
+}
+
+impl std::ops::Add for SummaryCost {
+    type Output = Self;
+
+    fn add(mut self, other: Self) -> Self {
+        self.calls += other.calls;
+        self.tokens += other.tokens;
+        self.money = self.money.into_iter().chain(other.money).reduce(f64::add);
+        self.is_price_published |= other.is_price_published;
+        self
+    }
+}
+
 /// A model that turns texts into vectors, which are close to each other if the texts mean the same.
 #[async_trait]
 pub trait Embedder: Send + Sync {
@@ -172,6 +197,16 @@ pub trait ChatModel: Send + Sync {
         lines: &[PromptLine],
     ) -> usize {
         lines.len()
+    }
+
+    /// Estimates a summary of all these lines, written from scratch. It makes no model call.
+    async fn summary_cost(
+        &self,
+        _prompt: &Prompt,
+        _subject: SummarySubject,
+        _lines: &[PromptLine],
+    ) -> SummaryCost {
+        SummaryCost::default()
     }
 
     /// True if the operator wants every line of a person checked for a danger, in all worlds that ask a model at all.

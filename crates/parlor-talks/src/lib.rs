@@ -39,7 +39,7 @@ pub use seat::{SeatRequest, TalkSeat};
 pub use stored::{LinePage, StoredTalk, TalkForm, TalkRef};
 pub use subscription::{JoinedChat, SubscriptionEvent, TalkSubscription};
 pub use tracer::{TalkTracer, TracedTalk};
-pub use transcripts::ImportedTalk;
+pub use transcripts::{ImportSummaries, ImportedTalk};
 
 use parlor_model::{AccountId, World};
 use parlor_ports::chat::{Chat, ChatError, Visitor};

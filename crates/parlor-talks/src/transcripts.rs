@@ -11,7 +11,7 @@ use parlor_model::talk_options::{KeptGreeting, PersonaChoice, TalkChoices};
 use parlor_model::transcript::{ChatTranscript, TranscriptLine, TranscriptSpeaker, session_lines};
 use parlor_model::{ConversationId, ConversationStatus, Session, SessionLine, SpeakerRole};
 use parlor_ports::PortError;
-use parlor_ports::chat::{ChatError, Visitor};
+use parlor_ports::chat::{ChatError, ImportCost, Visitor};
 use parlor_ports::room_store::PIECE_LINES;
 use parlor_ports::rooms::NewRoom;
 
@@ -19,6 +19,13 @@ use parlor_ports::rooms::NewRoom;
 pub enum ImportedTalk {
     Chat(Box<Session>),
     Room(Box<Room>),
+}
+
+/// Whether a model summarizes the lines of an imported chat. They can be read and recalled either way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ImportSummaries {
+    Write,
+    Skip,
 }
 
 impl Talks {
@@ -71,6 +78,18 @@ impl Talks {
         Ok(self.chats()?.count_line(owner.account).await?)
     }
 
+    /// Estimates the summaries that importing this transcript would cause. It makes no model call.
+    pub async fn import_cost(
+        &self,
+        partner: &ChatPartner,
+        transcript: &ChatTranscript,
+    ) -> TalkResult<ImportCost> {
+        let chats = self.chats()?;
+        Ok(chats
+            .import_cost(&partner.world.name, &partner.character, transcript)
+            .await)
+    }
+
     /// Stores a transcript as a new chat with this partner, whole or not at all. A group chat becomes a room in the
     /// partner's world. Nothing answers the lines.
     ///
@@ -81,6 +100,7 @@ impl Talks {
         owner: &Visitor,
         partner: ChatPartner,
         transcript: ChatTranscript,
+        summaries: ImportSummaries,
         now: DateTime<Utc>,
         admission: impl Future,
     ) -> TalkResult<ImportedTalk> {
@@ -99,7 +119,7 @@ impl Talks {
             };
             let speakers: Vec<_> = transcript.lines.iter().map(|line| line.by).collect();
             let lines = self
-                .admit_lines(owner, &partner, transcript.lines, id, now)
+                .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
                 .await?;
 
             let _admitted = admission.await;
@@ -109,7 +129,7 @@ impl Talks {
         }
 
         let lines = self
-            .admit_lines(owner, &partner, transcript.lines, id, now)
+            .admit_lines(owner, &partner, transcript.lines, summaries, id, now)
             .await?;
         let last = lines.last();
         let updated_at = last.map_or(now, |line| line.at);
@@ -168,6 +188,7 @@ impl Talks {
         owner: &Visitor,
         partner: &ChatPartner,
         lines: Vec<TranscriptLine>,
+        summaries: ImportSummaries,
         id: ConversationId,
         now: DateTime<Utc>,
     ) -> TalkResult<Vec<SessionLine>> {
@@ -182,9 +203,15 @@ impl Talks {
         let phrases = world.crisis_phrases.clone();
         let in_story =
             world.story_mark(world.is_story_with(std::slice::from_ref(&partner.character), None));
-        tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, in_story, now))
-            .await
-            .map_err(|error| PortError::terminal("can't import a chat", error).into())
+        let mut lines =
+            tokio::task::spawn_blocking(move || session_lines(lines, id, &phrases, in_story, now))
+                .await
+                .map_err(|error| PortError::terminal("can't import a chat", error))?;
+
+        for line in &mut lines {
+            line.changes.skips_summaries = summaries == ImportSummaries::Skip;
+        }
+        Ok(lines)
     }
 }
 

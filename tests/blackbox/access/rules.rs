@@ -235,6 +235,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("POST /me/rooms/{id}/stop", Owner),
     ("POST /me/sessions", SignedIn),
     ("POST /me/sessions/import", SignedIn),
+    ("POST /me/sessions/import/estimate", SignedIn),
     ("POST /me/sessions/{id}/characters", Owner),
     ("POST /me/sessions/{id}/false-alarm", Owner),
     ("POST /me/sessions/{id}/invite", Owner),

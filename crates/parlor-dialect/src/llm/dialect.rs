@@ -18,10 +18,10 @@ use parlor_model::prompt::PromptOutline;
 use parlor_model::world::{DialectSpec, OnFailure};
 use parlor_model::{AnswerState, Character, Prompt, PromptLine, Purpose, Sampling, World};
 use parlor_model::{ChatTask, Dice, LineKey, Name, Slug};
-use parlor_ports::dialect::SummarySubject;
 use parlor_ports::dialect::{
     ChatModel, Dialect, Embedder, MeaningQuestion, MemoryRoom, PersonaOverflow, Utterance,
 };
+use parlor_ports::dialect::{SummaryCost, SummarySubject};
 use parlor_ports::error::{PortError, PortResult};
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
@@ -387,6 +387,19 @@ impl ChatModel for LlmDialect {
             SummarySubject::Story => StoryRequest::new(prompt, &limits).rows(lines),
         };
         rows.len().max(1)
+    }
+
+    async fn summary_cost(
+        &self,
+        prompt: &Prompt,
+        subject: SummarySubject,
+        lines: &[PromptLine],
+    ) -> SummaryCost {
+        let ModelChoice::Model(model) = self.choice_for(&prompt.speaker) else {
+            return SummaryCost::default();
+        };
+        let limits = self.limits(prompt).await;
+        super::summary_cost::estimate(prompt, &limits, subject, lines, model.price().await).await
     }
 
     fn checks_every_line(&self) -> bool {

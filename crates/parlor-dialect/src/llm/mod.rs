@@ -51,6 +51,7 @@ mod repeats;
 mod settings;
 mod spec;
 mod successor;
+mod summary_cost;
 mod token_metrics;
 pub mod tokens;
 pub(crate) mod tools;

@@ -90,6 +90,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(served_by(delete(talk::delete), routes!(of_chat::delete_session)))
         .routes(routes!(sessions::files::export_session))
         .routes(routes!(sessions::files::import_session))
+        .routes(routes!(sessions::files::estimate_import))
         .routes(routes!(sessions::admin::sessions_of))
         .routes(routes!(sessions::admin::messages_of))
         .routes(routes!(chat::search::search_own_talks))
@@ -287,7 +288,9 @@ pub(crate) fn chat_talk() -> OpenApiRouter<ChatEndpoint> {
 /// What the role `chat-ws` serves at its own address. A gateway doesn't forward imports to it, because a group chat
 /// becomes a room, and only gateways have rooms.
 pub(crate) fn chat_role() -> OpenApiRouter<ChatEndpoint> {
-    chat_talk().routes(routes!(sessions::files::import_session))
+    chat_talk()
+        .routes(routes!(sessions::files::import_session))
+        .routes(routes!(sessions::files::estimate_import))
 }
 
 /// Signing up, in and out: the role `auth`.

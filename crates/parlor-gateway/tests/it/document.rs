@@ -429,6 +429,7 @@ async fn every_route_of_the_api_is_documented() {
             "POST /me/rooms/{id}/stop",
             "POST /me/sessions",
             "POST /me/sessions/import",
+            "POST /me/sessions/import/estimate",
             "POST /me/sessions/{id}/characters",
             "POST /me/sessions/{id}/false-alarm",
             "POST /me/sessions/{id}/invite",

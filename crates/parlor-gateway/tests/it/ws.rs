@@ -12,14 +12,17 @@ use parlor_gateway::{
 };
 use parlor_model::account::{Account, AccountRole, Username};
 use parlor_model::room::{NamedRoomLine, PERSON_SEAT, Room, RoomLine, TalkOptions};
+use parlor_model::transcript::ChatTranscript;
 use parlor_model::world::Access;
 use parlor_model::{
-    AccountId, ConversationId, ConversationStatus, ManualClock, MessageId, Session, SessionLine,
-    SpeakerRole,
+    AccountId, Character, ConversationId, ConversationStatus, ManualClock, MessageId, Session,
+    SessionLine, Slug, SpeakerRole,
 };
 use parlor_ports::PortResult;
 use parlor_ports::accounts::{AccountStore, PasswordHash};
-use parlor_ports::chat::{Chat, ChatError, JoinRequest, JoinResult, SessionChoice, Visitor};
+use parlor_ports::chat::{
+    Chat, ChatError, ImportCost, JoinRequest, JoinResult, SessionChoice, Visitor,
+};
 use parlor_ports::talk::command::{TalkCommand, TalkOutcome};
 use parlor_ports::talk::connection::{MissedLines, TalkConnection, TalkSlot, TalkUpdate};
 use parlor_ports::worlds::Worlds;
@@ -126,6 +129,10 @@ impl Chat for FakeChat {
 
     async fn count_import(&self, _: Uuid, _: u64) -> Result<(), ChatError> {
         Ok(())
+    }
+
+    async fn import_cost(&self, _: &Slug, _: &Arc<Character>, _: &ChatTranscript) -> ImportCost {
+        ImportCost::default()
     }
 
     async fn count_line(&self, _: Uuid) -> Result<(), ChatError> {

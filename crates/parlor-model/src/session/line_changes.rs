@@ -45,6 +45,9 @@ pub struct LineChanges {
     /// True if the file that it was imported from hid it from the model. It stays withheld until it is restored.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub hidden: bool,
+    /// True if it was imported without summaries, so that no summary is written from it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub skips_summaries: bool,
 }
 
 impl LineChanges {

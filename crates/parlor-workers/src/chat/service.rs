@@ -9,6 +9,7 @@ use super::parts::ChatParts;
 use super::source::FoundChat;
 use super::writer::{MessageWriter, WriterHandle};
 use crate::lease::{HeldLease, LeaseRenewal, LeaseTerm};
+use crate::memory;
 use crate::step::root_span::RootSpan;
 use crate::talk::hub::{MISSED_MAX, SLOW_AFTER};
 use crate::talk::quota::LineQuota;
@@ -20,13 +21,15 @@ use parlor_engine::settings::rooms::has_talks;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::room::{PERSON_SEAT, Room, RoomLine, TalkSetup};
 use parlor_model::session::title_of;
+use parlor_model::transcript::ChatTranscript;
 use parlor_model::{
     Character, ConversationId, ConversationStatus, EventId, MessageId, Session, SessionLine, Slug,
     SpeakerRole, World,
 };
 use parlor_ports::PortResult;
 use parlor_ports::chat::{
-    Chat, ChatError, JoinRequest, JoinResult, SessionChoice, SessionNotice, SessionPush, Visitor,
+    Chat, ChatError, ImportCost, JoinRequest, JoinResult, SessionChoice, SessionNotice,
+    SessionPush, Visitor,
 };
 use parlor_ports::sessions::NewLine;
 use parlor_ports::store::Store;
@@ -420,6 +423,18 @@ impl Chat for ChatService {
 
     async fn count_import(&self, account: Uuid, bytes: u64) -> Result<(), ChatError> {
         self.quota.take_for_copy(account, bytes).await
+    }
+
+    async fn import_cost(
+        &self,
+        world: &Slug,
+        partner: &Arc<Character>,
+        transcript: &ChatTranscript,
+    ) -> ImportCost {
+        match self.parts.runner.runtime(world) {
+            Some(runtime) => memory::import_cost(&runtime, partner, transcript).await,
+            None => ImportCost::default(),
+        }
     }
 
     async fn look_for_newcomers(&self) {

@@ -12,6 +12,7 @@
 mod branches;
 mod choice;
 mod forgetting;
+mod import_cost;
 mod meaning;
 mod notebook;
 mod personas;
@@ -26,6 +27,7 @@ mod withholding;
 mod written;
 
 pub(crate) use self::forgetting::Forgetting;
+pub(crate) use self::import_cost::import_cost;
 pub(crate) use self::trace::AnswerTrace;
 pub(crate) use self::withheld_lines::{return_to_notebooks, withheld_reasons};
 pub(crate) use self::withholding::{withhold, withhold_for_line};

@@ -18,7 +18,7 @@ use parlor_ports::stories::StoryPoint;
 use uuid::Uuid;
 
 /// If more than this has never been summarized, as after the import of a very long chat, the oldest lines are skipped.
-const UNSUMMARIZED_BYTES_MAX: usize = 1 << 20;
+pub(super) const UNSUMMARIZED_BYTES_MAX: usize = 1 << 20;
 
 /// Which lines a summary has to cover. The greeting has the order 0.
 #[derive(Debug, Clone, Copy)]
@@ -167,7 +167,7 @@ fn story_steps<'a>(
 
     for one in index.story_lines(room.id, is_roleplay) {
         let line = &one.line;
-        if reach.is_in_story(current, line) {
+        if !line.changes.skips_summaries && reach.is_in_story(current, line) {
             let from = room.name_at(line.seat, line.at);
             digest.add_line(one, &from);
             steps.push(StoryStep {

@@ -20,7 +20,7 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 /// How many lines a summary covers at most when it is written from scratch.
-const SUMMARIZED_LINES_MAX: usize = 4_000;
+pub(super) const SUMMARIZED_LINES_MAX: usize = 4_000;
 /// Maximum number of model calls after one answer. The work resumes after the next answer.
 pub(super) const CALLS_MAX: usize = 8;
 /// Lines are skipped once their summary has been refused this many times, or has failed this many times in another way.
@@ -91,7 +91,9 @@ impl Summaries {
         if memory.revision == 0 || has_moved {
             memory.pinned.clone_from(&memory.summary);
             memory.pinned_for = stretch.unwrap_or_default();
-            if self.store.keep_memory(of, memory, false).await? {
+            // A new revision would discard the summary that is being written, so a later answer stores the pin.
+            let waits = memory.revision > 0 && self.renewing.lock().contains(of);
+            if !waits && self.store.keep_memory(of, memory, false).await? {
                 memory.revision += 1;
             }
         }
@@ -129,6 +131,11 @@ impl Summaries {
         // If the talk was deleted before the memory was read, the memory's revision doesn't reveal that its lines are gone.
         let store = &self.store;
         if store.session(due.talk).await?.is_none() && store.room(due.talk).await?.is_none() {
+            return Ok(());
+        }
+
+        // A summary of an outdated revision could not be stored, so it is not paid for.
+        if store.memory(&due.of).await?.revision != due.memory.revision {
             return Ok(());
         }
 
@@ -235,7 +242,8 @@ impl DueSummary {
                 MemorySource::Heard(_) | MemorySource::Notebook => return None,
             };
             let is_between_them = line.account == Some(of.owner) && line.passes_on.is_none();
-            (is_between_them && found.talk.branched_from.is_empty()).then_some((found, from))
+            let is_wanted = found.talk.branched_from.is_empty() && !line.changes.skips_summaries;
+            (is_between_them && is_wanted).then_some((found, from))
         });
         let lacking: Vec<_> = lacking.collect();
 

@@ -1,5 +1,6 @@
 //! One chat as a file: exporting and importing it.
 
+use super::import_cost::ImportEstimate;
 use crate::api::talk::door::{TalkDoor, TalkPath};
 use crate::api::talk::shapes::{RoomShape, SessionShape};
 use crate::auth::Person;
@@ -7,7 +8,7 @@ use crate::bodies::BodyLimit;
 use crate::extract::Query;
 use crate::openapi::errors::IdErrors;
 use crate::problem::{Problem, excerpt};
-use crate::uploads::receive_upload;
+use crate::uploads::{UploadTurn, receive_upload};
 use axum::Json;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
@@ -18,7 +19,8 @@ use parlor_model::Slug;
 use parlor_model::likeness::look_alike;
 use parlor_model::nameless::NAMELESS;
 use parlor_model::transcript::{ChatTranscript, TranscriptLine};
-use parlor_talks::ImportedTalk;
+use parlor_ports::chat::{ImportCost, Visitor};
+use parlor_talks::{ChatPartner, ImportSummaries, ImportedTalk};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -83,11 +85,59 @@ pub(crate) async fn export_session(
 
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
+pub(crate) struct ImportEstimateQuery {
+    /// Id or slug of the character whose chat it becomes. A group chat's characters are looked for in its world.
+    character: String,
+    /// Slug of the world, if several have a character with this slug.
+    world: Option<String>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
 pub(crate) struct ChatImportQuery {
     /// Id or slug of the character whose chat it becomes. A group chat's characters are looked for in its world.
     character: String,
     /// Slug of the world, if several have a character with this slug.
     world: Option<String>,
+    /// With `false`, no model ever summarizes the imported lines. They can still be read and recalled.
+    summaries: Option<bool>,
+}
+
+/// A chat's file that has been read, and is not stored yet.
+struct ChatUpload {
+    owner: Visitor,
+    partner: ChatPartner,
+    read: ReadTranscript,
+    turn: UploadTurn,
+}
+
+impl ChatUpload {
+    async fn receive(
+        person: &Person,
+        door: &TalkDoor,
+        world: Option<&str>,
+        character: &str,
+        request: Request,
+    ) -> Result<Self, Problem> {
+        let talks = &door.talks;
+        let owner = door.visitor(person).await?;
+        talks.admit_import(&owner).await?;
+        let partner = talks.partner(&owner, world, character).await?;
+
+        let (mut turn, bytes) = receive_upload(request, person, CHAT_LIMIT).await?;
+        let name = partner.character.name.clone();
+        let read = turn
+            .parse(move || read_transcript(&bytes, &name))
+            .await?
+            .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
+        turn.stand_aside(read.chat.lines.iter().map(memory_of).sum());
+        Ok(Self {
+            owner,
+            partner,
+            read,
+            turn,
+        })
+    }
 }
 
 /// A chat that was read from a file.
@@ -103,6 +153,43 @@ pub(crate) struct ImportedSession {
     room: Option<RoomShape>,
     /// What was left out or assumed, one sentence each.
     notes: Vec<String>,
+    /// What its summaries will take. It has no calls if they were declined.
+    estimate: ImportEstimate,
+}
+
+/// Estimate an import
+///
+/// The body is a chat's file, as for an import. Nothing is stored, and no model is called.
+#[utoipa::path(post, path = "/me/sessions/import/estimate", tag = "chat", security(("bearer" = []), ("cookie" = [])),
+    params(ImportEstimateQuery),
+    request_body(content = Vec<u8>, content_type = "application/octet-stream",
+        description = "The chat's file; its content type is ignored."),
+    responses(
+        (status = 200, body = ImportEstimate),
+        (status = 400, description = "`invalid_chat`"),
+        (status = 403, description = "`account_required`"),
+        (status = 404, description = "`unknown_character`, `no_talks_here`"),
+        (status = 429, description = "`too_fast`"),
+    ))]
+pub(crate) async fn estimate_import(
+    person: Person,
+    State(door): State<TalkDoor>,
+    Query(query): Query<ImportEstimateQuery>,
+    request: Request,
+) -> Result<Json<ImportEstimate>, Problem> {
+    let upload = ChatUpload::receive(
+        &person,
+        &door,
+        query.world.as_deref(),
+        &query.character,
+        request,
+    )
+    .await?;
+    let cost = door
+        .talks
+        .import_cost(&upload.partner, &upload.read.chat)
+        .await?;
+    Ok(Json(cost.into()))
 }
 
 /// Import a chat
@@ -129,31 +216,38 @@ pub(crate) async fn import_session(
     request: Request,
 ) -> Result<(StatusCode, Json<ImportedSession>), Problem> {
     let talks = &door.talks;
-    let owner = door.visitor(&person).await?;
-    talks.admit_import(&owner).await?;
-    let partner = talks
-        .partner(&owner, query.world.as_deref(), &query.character)
-        .await?;
-
-    let (mut turn, bytes) = receive_upload(request, &person, CHAT_LIMIT).await?;
-    let name = partner.character.name.clone();
-    let ReadTranscript { chat, mut notes } = turn
-        .parse(move || read_transcript(&bytes, &name))
-        .await?
-        .map_err(|error| Problem::malformed("invalid_chat", error.to_string()))?;
+    let ChatUpload {
+        owner,
+        partner,
+        read: ReadTranscript { chat, mut notes },
+        turn,
+    } = ChatUpload::receive(
+        &person,
+        &door,
+        query.world.as_deref(),
+        &query.character,
+        request,
+    )
+    .await?;
+    let (summaries, cost) = match query.summaries {
+        Some(false) => (ImportSummaries::Skip, ImportCost::default()),
+        _ => (
+            ImportSummaries::Write,
+            talks.import_cost(&partner, &chat).await?,
+        ),
+    };
 
     let now = door.auth.clock.now();
     notes.extend(notes_on(&chat, &partner.character.name, now));
 
     let in_file = chat.person.clone();
-    turn.stand_aside(chat.lines.iter().map(memory_of).sum());
     let admission = turn.clone().resume();
     let service = talks.clone();
     let importer = owner.clone();
     let imported = turn
         .run(async move {
             service
-                .import_chat(&importer, partner, chat, now, admission)
+                .import_chat(&importer, partner, chat, summaries, now, admission)
                 .await
         })
         .await??;
@@ -181,6 +275,7 @@ pub(crate) async fn import_session(
             session,
             room,
             notes,
+            estimate: cost.into(),
         }),
     ))
 }

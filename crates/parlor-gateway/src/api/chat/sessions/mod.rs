@@ -2,6 +2,7 @@
 
 pub(crate) mod admin;
 pub(crate) mod files;
+mod import_cost;
 
 use crate::api::talk::door::TalkDoor;
 use crate::api::talk::options::NewSession;

@@ -1,0 +1,65 @@
+//! Estimates what it takes to summarize many lines, by building the requests without sending them.
+
+use super::model::{ModelPrice, ModelRequest};
+use super::prompt::story::StoryRequest;
+use super::prompt::{PromptLimits, SUMMARY_TOKENS_MAX, summary_request, summary_rows};
+use parlor_model::{Prompt, PromptLine, TokenCount};
+use parlor_ports::dialect::{SummaryCost, SummarySubject};
+
+/// How much of its room a summary is assumed to take, in percent. That is about the number of words that are asked for.
+const WRITTEN_PERCENT: u64 = 55;
+
+pub(super) async fn estimate(
+    prompt: &Prompt,
+    limits: &PromptLimits,
+    subject: SummarySubject,
+    mut lines: &[PromptLine],
+    price: Option<ModelPrice>,
+) -> SummaryCost {
+    let story = StoryRequest::new(prompt, limits);
+    let room = match subject {
+        SummarySubject::Person => SUMMARY_TOKENS_MAX,
+        SummarySubject::Story => story.summary_tokens,
+    };
+    let written = room as u64 * WRITTEN_PERCENT / 100;
+
+    let mut calls = 0;
+    let mut tokens = TokenCount::default();
+    while !lines.is_empty() {
+        let rows = match subject {
+            SummarySubject::Person => summary_rows(prompt, limits, lines),
+            SummarySubject::Story => story.rows(lines),
+        };
+        let (batch, rest) = lines.split_at(rows.len().max(1));
+        let request = match subject {
+            SummarySubject::Person => summary_request(prompt, limits, "", batch),
+            SummarySubject::Story => story.build("", batch),
+        };
+
+        // Each call after the first also reads the summary so far.
+        let read = likely_tokens(&request) + written * calls.min(1);
+        tokens += TokenCount::new(read, written);
+        calls += 1;
+        lines = rest;
+        tokio::task::yield_now().await;
+    }
+
+    SummaryCost {
+        calls,
+        tokens,
+        money: price.map(|price| price.tokens.micros(tokens) / 1e6),
+        is_price_published: price.is_some_and(|price| price.is_published),
+    }
+}
+
+/// What a provider is likely to count, which is less than the upper bound that prompts are fitted by. A token has about
+/// four characters of ASCII, three of other alphabets, and little more than one of Chinese, Japanese or Korean.
+fn likely_tokens(request: &ModelRequest) -> u64 {
+    let turns = request.turns.iter().flat_map(|turn| turn.text.chars());
+    let twelfths = request.system.chars().chain(turns).map(|c| match c {
+        '\u{0}'..='\u{7f}' => 3,
+        '\u{80}'..='\u{2dff}' => 4,
+        _ => 9,
+    });
+    twelfths.sum::<u64>() / 12
+}
