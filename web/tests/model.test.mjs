@@ -9,6 +9,8 @@ import { faultsOf, openBrowser, QUIET, Server, until, visit } from './support.mj
 
 const KEY = 'sk-right-juniper-0123456789';
 const WRONG_KEY = 'sk-wrong-tamarisk-0123456789';
+const WORKSPACE = 'wrkspc_01Alder';
+const NO_WORKSPACE = { type: 'error', error: { type: 'invalid_request_error', message: 'anthropic-workspace-id is required when authenticating with an identity-linked API key.' } };
 const SIZES = [
   { width: 1280, height: 800 },
   { width: 390, height: 844 },
@@ -25,9 +27,10 @@ const provider = createServer(async (request, response) => {
   if (request.url === '/api/tags') return send(200, { models: [{ name: 'nomic-embed-text' }, { name: 'pebble' }, { name: 'boulder' }] });
   if (request.url === '/api/chat') return send(200, { message: { content: await reply() }, done: true, done_reason: ending });
   if (!request.url.startsWith('/v1/')) return send(404, {});
+  if (request.headers['x-api-key']) return request.headers['anthropic-workspace-id'] === WORKSPACE ? send(200, { data: [{ id: 'lark' }] }) : send(400, NO_WORKSPACE);
   const key = request.headers.authorization?.replace('Bearer ', '');
   if (key !== KEY || isKeyRevoked) return send(401, { error: { code: 'invalid_api_key', message: `Incorrect API key provided: ${key}.` } });
-  if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron', context_length: 200_000, pricing: { prompt: '0.000001', completion: '0.000005' } }] });
+  if (request.url === '/v1/models') return send(200, { data: [{ id: 'wren' }, { id: 'heron', context_length: 200_000, supported_parameters: ['tools'], pricing: { prompt: '0.000001', completion: '0.000005' } }] });
   const choices = [{ delta: { content: await reply() }, finish_reason: 'stop' }];
   response.writeHead(200, { 'content-type': 'text/event-stream' }).end(`data: ${JSON.stringify({ choices })}\n\ndata: [DONE]\n\n`);
 });
@@ -106,6 +109,16 @@ test('a wrong key is explained, and the right key lists, tests and connects a mo
   await offer(page).waitFor();
   await checkSizes(page, 'model-offer-ops');
   await offer(page).click();
+  await page.getByLabel('Provider', { exact: true }).selectOption('Anthropic');
+  await page.getByLabel('Address').fill(address());
+  await page.getByLabel('API key').fill(KEY);
+  await press(page, 'List models');
+  await page.getByRole('alert').filter({ hasText: 'the key needs the ID of a workspace' }).waitFor();
+  await checkSizes(page, 'model-workspace');
+  await page.getByLabel('Workspace ID').fill(WORKSPACE);
+  await press(page, 'List models');
+  await page.getByRole('option', { name: 'lark' }).waitFor({ state: 'attached' });
+
   await page.getByLabel('Provider', { exact: true }).selectOption('Another server with OpenAI’s API');
   await page.getByLabel('Address').fill(`${address()}/v1`);
   await page.getByLabel('API key').fill(WRONG_KEY);
@@ -161,12 +174,39 @@ test('the limits are saved in the dialog, and a rejected key leads back to it', 
   await page.getByLabel('Calls per day').fill('50');
   await page.getByLabel('Calls per day').blur();
   await page.getByText('at most 4,000').waitFor();
+  await page.getByText('heron ignores the temperature').scrollIntoViewIfNeeded();
   await checkSizes(page, 'model-limits');
   await page.getByLabel('Context size').fill('');
   await press(page, 'Save the limits');
   await page.getByText('at most 8,192').waitFor();
   const { values } = await server.get('/api/model/limits');
   assert.deepEqual([values.contextTokensMax, values.callsPerDayMax, values.checkEveryLine], [null, 50, true]);
+  assert.deepEqual(page.faults, []);
+});
+
+test('a long chat is imported only after its summaries are priced, and can do without them', async (t) => {
+  const server = await start(t, ['companions']);
+  const page = await newcomer(browser, server);
+  await sitDown(page);
+  const choice = { provider: 'openai', model: 'heron', address: `${address()}/v1`, key: KEY };
+  await fetch(`${server.url}/api/model`, { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify(choice) });
+  const rows = Array.from({ length: 400 }, (_, n) => ({ name: n % 2 ? 'Tony' : 'Ann', is_user: n % 2 === 0, mes: `Plan ${n}. It takes timber, rope and patience. `.repeat(3) }));
+  const file = { name: 'barn.jsonl', mimeType: 'application/json', buffer: Buffer.from(rows.map((row) => JSON.stringify(row)).join('\n')) };
+  const question = page.getByRole('group', { name: 'Should the model summarise barn.jsonl?' });
+
+  await press(page, 'This talk: title, note and more');
+  await page.getByLabel('Import a chat').setInputFiles(file);
+  await question.getByText(/about \d+ calls and [\d,]+ tokens, and costs about \$0\.0/).waitFor();
+  await checkSizes(page, 'import-question');
+  await question.getByRole('button', { name: 'Cancel' }).click();
+  await question.waitFor({ state: 'detached' });
+  assert.equal(await page.getByText('Imported 400 lines').count(), 0);
+
+  await page.getByLabel('Import a chat').setInputFiles(file);
+  const importing = page.waitForRequest(/sessions\/import\?/);
+  await press(page, 'Import without summaries');
+  assert.match((await importing).url(), /summaries=false/);
+  await page.getByText('Imported 400 lines').waitFor();
   assert.deepEqual(page.faults, []);
 });
 

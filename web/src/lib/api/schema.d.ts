@@ -1090,7 +1090,7 @@ export interface paths {
         put?: never;
         /**
          * Estimate an answer
-         * @description Asks the provider for the model's context size and price, which costs nothing.
+         * @description Asks the provider for the model's context size, price and parameters, which costs nothing.
          */
         post: operations["estimate_answer"];
         delete?: never;
@@ -1129,7 +1129,10 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** List a provider's models */
+        /**
+         * List a provider's models
+         * @description Leaves out those that can't chat, and those that the provider withdraws within 30 days.
+         */
         post: operations["list_provider_models"];
         delete?: never;
         options?: never;
@@ -3126,6 +3129,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/me/sessions/import/estimate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Estimate an import
+         * @description The body is a chat's file, as for an import. Nothing is stored, and no model is called.
+         */
+        post: operations["estimate_import"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/me/sessions/{id}": {
         parameters: {
             query?: never;
@@ -3775,6 +3798,8 @@ export interface components {
             cost: number | null;
             /** @description `USD` for a price that the provider publishes; otherwise null. */
             currency: string | null;
+            /** @description True if the model is known to ignore or refuse a temperature. */
+            ignoresTemperature: boolean;
             /**
              * Format: int32
              * @description Tokens read.
@@ -4448,7 +4473,7 @@ export interface components {
          * @description A model, its provider, and how to get in.
          * @example {
          *       "provider": "openai",
-         *       "model": "gpt-4o-mini"
+         *       "model": "gpt-6-luna"
          *     }
          */
         ConnectRequest: {
@@ -4460,6 +4485,11 @@ export interface components {
             model: string;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
             provider: string;
+            /**
+             * @description The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
+             *     `key` are left out, the one that is kept for this address is used.
+             */
+            workspace?: string | null;
         };
         /**
          * @description A conversation.
@@ -4613,7 +4643,7 @@ export interface components {
             calls: number;
             /**
              * Format: double
-             * @description What they cost, by the setting `prices`.
+             * @description What they cost, by the setting `prices`, or else in US dollars by the provider's list.
              */
             cost: number;
             /**
@@ -5180,7 +5210,7 @@ export interface components {
              * @example ai
              */
             role: string;
-            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
@@ -5689,6 +5719,18 @@ export interface components {
             waited: number;
         };
         /**
+         * @description An estimate of the model calls that summarize an imported chat. They are made a few at a time, as the person goes on
+         *     talking. The model's reasoning and embeddings are not included.
+         */
+        ImportEstimate: {
+            /** @description `USD` for a price that the provider publishes; otherwise null. */
+            currency: string | null;
+            /** @description Of those, the ones for the story so far, which are made only if the imported talk is continued. */
+            story: components["schemas"]["SummaryEstimate"];
+            /** @description All of them. */
+            total: components["schemas"]["SummaryEstimate"];
+        };
+        /**
          * @description An imported character.
          * @example {
          *       "world": "friends",
@@ -5712,6 +5754,8 @@ export interface components {
         };
         /** @description A chat that was read from a file. */
         ImportedSession: {
+            /** @description What its summaries will take. It has no calls if they were declined. */
+            estimate: components["schemas"]["ImportEstimate"];
             /** @description What was left out or assumed, one sentence each. */
             notes: string[];
             /** @description The new room, if the file is a group chat. */
@@ -6024,7 +6068,7 @@ export interface components {
              * @description When it was said.
              */
             timestamp: string;
-            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
@@ -6974,6 +7018,8 @@ export interface components {
             scriptedWorlds: string[];
             /** @description Present if strangers can use the model although sign-up is restricted. It names the remedy. */
             warning?: string | null;
+            /** @description The ID of Anthropic's workspace, if one was given with it. */
+            workspace?: string | null;
         };
         /** @description How much of a world's month is no longer in the store. */
         MonthGap: {
@@ -7339,7 +7385,7 @@ export interface components {
             calls: number;
             /**
              * Format: double
-             * @description What they cost, by the setting `prices` as it was then.
+             * @description What they cost, by the setting `prices` as it was then, or else in US dollars by the provider's list.
              */
             cost: number;
             /**
@@ -7741,6 +7787,11 @@ export interface components {
             key?: string | null;
             /** @description `gemini`, `openai` (also for every compatible server), `anthropic` or `ollama`. */
             provider: string;
+            /**
+             * @description The ID of the workspace, for a key of Anthropic's that is not tied to one. An empty text means none. If it and
+             *     `key` are left out, the one that is kept for this address is used.
+             */
+            workspace?: string | null;
         };
         /**
          * @description Whether all dependencies are available.
@@ -7965,7 +8016,7 @@ export interface components {
             timestamp: string;
             /** @description Who is addressed. */
             to: string[];
-            /** @description True if `content` was cut off at the length limit. It can be continued. */
+            /** @description True if `content` was cut off, at the length limit or by the provider. It can be continued. */
             truncated?: boolean;
             /** @description Its versions, oldest first, if it was regenerated. */
             versions?: string[] | null;
@@ -8574,6 +8625,26 @@ export interface components {
              * @description Null for PostgreSQL without the setting `store_capacity_bytes`.
              */
             freeBytes: number | null;
+        };
+        /** @description The calls for summaries, and what they take. */
+        SummaryEstimate: {
+            /** Format: int64 */
+            calls: number;
+            /**
+             * Format: double
+             * @description Null unless the provider or the setting `prices` has a price for the model.
+             */
+            cost: number | null;
+            /**
+             * Format: int64
+             * @description Tokens read.
+             */
+            tokens_in: number;
+            /**
+             * Format: int64
+             * @description Tokens written.
+             */
+            tokens_out: number;
         };
         /** @description The topics that are open with one suspect. */
         SuspectTopics: {
@@ -27218,6 +27289,8 @@ export interface operations {
                 character: string;
                 /** @description Slug of the world, if several have a character with this slug. */
                 world?: string;
+                /** @description With `false`, no model ever summarizes the imported lines. They can still be read and recalled. */
+                summaries?: boolean;
             };
             header?: never;
             path?: never;
@@ -27304,6 +27377,117 @@ export interface operations {
             };
             /** @description `invalid_title`, `invalid_note`, `missing_characters` */
             422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `too_fast` */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    estimate_import: {
+        parameters: {
+            query: {
+                /** @description Id or slug of the character whose chat it becomes. A group chat's characters are looked for in its world. */
+                character: string;
+                /** @description Slug of the world, if several have a character with this slug. */
+                world?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The chat's file; its content type is ignored. */
+        requestBody?: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportEstimate"];
+                };
+            };
+            /** @description `invalid_chat`, `broken_body`, `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `account_required`, `cross_site`, `csrf` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_character`, `no_talks_here` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `body_too_large` */
+            413: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
                 headers: {
                     [name: string]: unknown;
                 };

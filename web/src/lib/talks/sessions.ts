@@ -7,11 +7,17 @@ import type { DetailChanges } from './details';
 import { keepLink } from './rooms';
 
 export type Session = components['schemas']['SessionShape'];
+export type ImportEstimate = components['schemas']['ImportEstimate'];
 
 const PAGE = 50;
 const FILE_MIB_MAX = 32;
 
 const withId = (id: string) => ({ params: { path: { id } } });
+
+function chatBody(file: File): ReturnType<typeof fileBody> {
+  checkSize(file, FILE_MIB_MAX, 'split it into several files');
+  return fileBody(file);
+}
 
 type Page = { items: Session[]; next: string | null };
 
@@ -43,10 +49,8 @@ export const sessions = {
   change: (id: string, body: DetailChanges) => ask(client.PATCH('/me/sessions/{id}', { ...withId(id), body })),
   delete: (id: string) => ask(client.DELETE('/me/sessions/{id}', withId(id))),
   /** Makes a new chat with this character from an exported one. */
-  import: async (character: string, file: File) => {
-    checkSize(file, FILE_MIB_MAX, 'split it into several files');
-    return await ask(client.POST('/me/sessions/import', { params: { query: { character } }, ...fileBody(file) }));
-  },
+  estimateImport: async (character: string, file: File) => await ask(client.POST('/me/sessions/import/estimate', { params: { query: { character } }, ...chatBody(file) })),
+  import: async (character: string, file: File, summaries: boolean) => await ask(client.POST('/me/sessions/import', { params: { query: { character, summaries } }, ...chatBody(file) })),
   /** Both of these turn the chat into a room with the same id. */
   invite: async (id: string) => keepLink(await ask(client.POST('/me/sessions/{id}/invite', withId(id)))),
   addCharacter: (id: string, character: string) => ask(client.POST('/me/sessions/{id}/characters', { ...withId(id), body: { character } })),

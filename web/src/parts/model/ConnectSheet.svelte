@@ -1,7 +1,7 @@
 <script lang="ts">
   import { tick } from 'svelte';
   import { names } from '../../lib/format';
-  import { type ConnectRequest, type ModelState, modelRequests, reasonOf, sentence } from '../../lib/model/requests';
+  import { type AnswerEstimate, type ConnectRequest, type ModelState, modelRequests, reasonOf, sentence } from '../../lib/model/requests';
   import { worlds } from '../../lib/worlds.svelte';
   import Sheet from '../Sheet.svelte';
   import AnswerCost from './AnswerCost.svelte';
@@ -25,6 +25,20 @@
     (found) => (status = found),
     (error) => (failure = reasonOf(error)),
   );
+
+  let estimate = $state.raw<AnswerEstimate | null>(null);
+  $effect(() => {
+    void limitChanges;
+    estimate = null;
+    if (!status?.current) return;
+    let isWanted = true;
+    modelRequests.estimate().then(
+      (found) => isWanted && (estimate = found),
+      // The model's answers say what is wrong with it.
+      () => undefined,
+    );
+    return () => (isWanted = false);
+  });
 
   async function show(changed: ModelState): Promise<void> {
     status = changed;
@@ -59,7 +73,7 @@
         {/if}
         {#if status.current?.address}<p class="soft">At {status.current.address}</p>{/if}
         {#if status.current}
-          {#key [status, limitChanges]}<AnswerCost />{/key}
+          {#if estimate}<AnswerCost {estimate} />{/if}
         {/if}
         {#if scripted.length > 0}
           <p class="soft">
@@ -79,7 +93,7 @@
       {#if status.obstacle}
         <p>{sentence(status.obstacle.detail)}</p>
         {#if status.obstacle.code === 'roles_apart'}
-          <pre>PARLOR_LLM=openai:gpt-4o-mini{'\n'}OPENAI_API_KEY=…</pre>
+          <pre>PARLOR_LLM=openai:gpt-6-luna{'\n'}OPENAI_API_KEY=…</pre>
         {/if}
       {:else if status.connected && !isChoosing}
         <div class="ways">
@@ -91,7 +105,7 @@
         <LocalModels {connect} />
         <ProviderForm {status} {connect} {limitChanges} />
       {/if}
-      <LimitsForm model={status.current?.model ?? null} onsaved={limitsSaved} />
+      <LimitsForm model={status.current?.model ?? null} ignoresTemperature={estimate?.ignoresTemperature === true} onsaved={limitsSaved} />
     {:else if !failure}
       <p class="soft" role="status">One moment …</p>
     {/if}

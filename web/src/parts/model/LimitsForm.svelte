@@ -4,7 +4,7 @@
   import DangerCheck from './DangerCheck.svelte';
 
   /** The server's limits for the size and cost of answers. A field is saved as soon as it is left, so that none is lost. */
-  let { model, onsaved }: { model: string | null; onsaved: () => void } = $props();
+  let { model, ignoresTemperature, onsaved }: { model: string | null; ignoresTemperature: boolean; onsaved: () => void } = $props();
 
   const DAILY_MAX = 1_000_000_000_000;
   const FIELDS = [
@@ -80,10 +80,14 @@
     <div class="fields">
       {#each FIELDS as { name, setting, label, usual, read } (name)}
         {@const source = limits.fixed[setting]}
+        {@const isIgnored = name === 'temperature' && ignoresTemperature}
         <div>
           <label class="label" for="limit-{name}">{label}</label>
-          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source && `limit-${name}-source`} bind:value={texts[name]} />
-          {#if source}<p id="limit-{name}-source" class="soft hint">Set by {source}, so change it there.</p>{/if}
+          <input id="limit-{name}" class="field" inputmode={read === wholeNumberOf ? 'numeric' : 'decimal'} autocomplete="off" placeholder={usual} disabled={source !== undefined || !limits.canChange} aria-describedby={source || isIgnored ? `limit-${name}-hint` : undefined} bind:value={texts[name]} />
+          <div id="limit-{name}-hint">
+            {#if isIgnored}<p class="hint">{model} ignores the temperature.</p>{/if}
+            {#if source}<p class="soft hint">Set by {source}, so change it there.</p>{/if}
+          </div>
         </div>
       {/each}
     </div>

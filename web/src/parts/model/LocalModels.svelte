@@ -23,8 +23,14 @@
   }
   void look();
 
-  async function take({ title, provider, address, chosen }: Offer): Promise<void> {
-    connecting = title;
+  /** A program that runs at several addresses is told apart by its port. */
+  function titleOf({ title, address }: Offer): string {
+    const isOneOfSeveral = offers?.some((other) => other.title === title && other.address !== address);
+    return isOneOfSeveral ? `${title} (${new URL(address).port || address})` : title;
+  }
+
+  async function take({ provider, address, chosen }: Offer): Promise<void> {
+    connecting = address;
     failure = null;
     try {
       await connect({ provider, address, model: chosen });
@@ -43,16 +49,17 @@
   {:else if offers.length === 0}
     <p class="soft">No Ollama, LM Studio or llama.cpp is running. <button type="button" class="again" onclick={look}>Look again</button></p>
   {/if}
-  {#each offers ?? [] as offer (offer.title)}
+  {#each offers ?? [] as offer (offer)}
+    {@const title = titleOf(offer)}
     {#if offer.models.length === 0}
-      <p class="soft">{offer.title} is running, but has no model for chat yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
+      <p class="soft">{title} is running, but has no model for chat yet: download one there. <button type="button" class="again" onclick={look}>Look again</button></p>
     {:else}
       <div class="offer">
-        <select class="field" aria-label="Models of {offer.title}" bind:value={offer.chosen}>
+        <select class="field" aria-label="Models of {title}" bind:value={offer.chosen}>
           {#each offer.models as model}<option>{model}</option>{/each}
         </select>
         <button type="button" class="button primary" disabled={connecting !== null} onclick={() => take(offer)}>
-          {connecting === offer.title ? 'Connecting …' : `Use ${offer.title}`}
+          {connecting === offer.address ? 'Connecting …' : `Use ${title}`}
         </button>
       </div>
     {/if}

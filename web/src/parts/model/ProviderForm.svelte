@@ -23,6 +23,7 @@
   let provider = $state.raw<(typeof PROVIDERS)[number]>(PROVIDERS[0]);
   let address = $state('');
   let key = $state('');
+  let workspace = $state('');
   let model = $state('');
   let listed = $state.raw<string[]>([]);
   /** The model that was last picked from the list or tested. Only then are its address and key known to be complete. */
@@ -35,7 +36,7 @@
   const usesDefaultAddress = $derived(!provider.needsAddress && address.trim() === '');
   const variable = $derived(usesDefaultAddress ? status.keyVariables[provider.api] : undefined);
   const isKeyKept = $derived(status.keepsKey && status.current?.provider === provider.api && (status.current.address ?? '') === address.trim());
-  const access = $derived({ provider: provider.api, address, key: variable ? null : key });
+  const access = $derived({ provider: provider.api, address, key: variable ? null : key, workspace });
 
   function forgetAnswers(): void {
     listed = [];
@@ -47,6 +48,7 @@
   /** Clears the form, so that a key typed for one provider is never sent to another. */
   function startOver(): void {
     address = key = model = '';
+    workspace = provider.api === 'anthropic' ? (status.workspace ?? '') : '';
     forgetAnswers();
   }
 
@@ -128,6 +130,13 @@
       <p id="model-key-hint" class="soft hint">Kept on the server in a private file, and never shown again.</p>
     </div>
   {/if}
+  {#if provider.api === 'anthropic'}
+    <div>
+      <label class="label" for="model-workspace">Workspace ID</label>
+      <input id="model-workspace" class="field" autocomplete="off" autocapitalize="off" spellcheck="false" aria-describedby="model-workspace-hint" placeholder="wrkspc_…" bind:value={workspace} />
+      <p id="model-workspace-hint" class="soft hint">Only for a key that is not tied to one workspace. Anthropic’s console shows the ID under Settings, Workspaces.</p>
+    </div>
+  {/if}
   <div>
     <label class="label" for="model-name">Model</label>
     <div class="model">
@@ -144,7 +153,13 @@
     </div>
   </div>
   {#if candidate?.model === model}
-    {#key limitChanges}<AnswerCost {candidate} />{/key}
+    {#key limitChanges}
+      {#await modelRequests.estimate(candidate) then estimate}
+        <AnswerCost {estimate} />
+      {:catch}
+        <!-- Testing or connecting the model says what is wrong with it. -->
+      {/await}
+    {/key}
   {/if}
   <div class="ways">
     <button type="submit" class="button primary">{doing === 'connect' ? 'Connecting …' : 'Connect'}</button>

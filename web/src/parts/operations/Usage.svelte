@@ -82,8 +82,8 @@
       {#if report.items.length > rows.length}
         <p class="soft">These are the newest {ROWS_MAX} rows. <code>parlor usage</code> prints them all.</p>
       {/if}
-      {#if total > 0}<p>Together they cost {money(total)}, in the currency of the setting <code>prices</code>.</p>{/if}
-      {#if unpriced > 0}<p class="soft">The cost of {plural(unpriced, 'call')} is unknown: the setting <code>prices</code> had no price for the model then.</p>{/if}
+      {#if total > 0}<p>Together they cost {money(total)}. Prices come from the setting <code>prices</code>, or else from the provider’s list, which is in US dollars.</p>{/if}
+      {#if unpriced > 0}<p class="soft">The cost of {plural(unpriced, 'call')} is unknown: neither the setting <code>prices</code> nor the provider had a price for the model then.</p>{/if}
     {/if}
     {#if report.latestFailures.length > 0}
       <h3>The latest failure of each model</h3>

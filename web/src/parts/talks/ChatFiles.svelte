@@ -5,28 +5,58 @@
   import { to } from '../../lib/route';
   import type { ChatTalk } from '../../lib/talks/chat.svelte';
   import { talkList } from '../../lib/talks/list.svelte';
-  import { sessions } from '../../lib/talks/sessions';
+  import { type ImportEstimate, sessions } from '../../lib/talks/sessions';
   import FileField from '../you/FileField.svelte';
+  import ImportQuestion from './ImportQuestion.svelte';
 
   /** Downloads this chat, or imports another one with its character, who is called `name`. */
   let { talk, name }: { talk: ChatTalk; name: string } = $props();
 
+  /** So few calls cost about as much as the next answers do. */
+  const UNASKED_CALLS_MAX = 2;
+
+  let question = $state.raw<{ file: File; estimate: ImportEstimate } | null>(null);
+  let hasSummaries = $state(true);
   let isBusy = $state(false);
   let failure = $state<string | null>(null);
   let imported = $state.raw<Awaited<ReturnType<typeof sessions.import>> | null>(null);
 
-  async function bring([file]: File[]): Promise<void> {
-    if (!file || isBusy) return;
+  /** Runs a step of importing `file`, in place of whatever was shown before. */
+  async function attempt(file: File, step: () => Promise<void>): Promise<void> {
+    if (isBusy) return;
     isBusy = true;
-    failure = imported = null;
+    failure = imported = question = null;
     try {
-      imported = await sessions.import(talk.character, file);
-      void talkList().load();
+      await step();
     } catch (error) {
       failure = `${file.name} was not imported: ${describe(error)}`;
     } finally {
       isBusy = false;
     }
+  }
+
+  async function store(file: File, summaries: boolean): Promise<void> {
+    imported = await sessions.import(talk.character, file, summaries);
+    hasSummaries = summaries;
+    void talkList().load();
+  }
+
+  async function bring([file]: File[]): Promise<void> {
+    if (!file) return;
+    await attempt(file, async () => {
+      const estimate = await sessions.estimateImport(talk.character, file);
+      if (estimate.total.calls > UNASKED_CALLS_MAX) question = { file, estimate };
+      else await store(file, true);
+    });
+  }
+
+  /** `summaries` is null if the import is cancelled. */
+  async function answer(summaries: boolean | null): Promise<void> {
+    const file = question?.file;
+    question = null;
+    // The button that was pressed is gone.
+    document.getElementById('chat-file')?.focus();
+    if (file && summaries !== null) await attempt(file, () => store(file, summaries));
   }
 </script>
 
@@ -44,6 +74,7 @@
     <FileField id="chat-file" aria-describedby="chat-file-about" onfiles={bring} />
     <p id="chat-file-about" class="soft">It becomes a new talk, and {name} remembers what was said in it. For a group chat, import the cards of all its characters first.</p>
   </div>
+  {#if question}<ImportQuestion fileName={question.file.name} estimate={question.estimate} {name} onanswer={answer} />{/if}
   {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   <div role="status">
     {#if isBusy}
@@ -55,6 +86,7 @@
       {:else if imported.room}
         <p>Imported the group chat. <a href={to.room(imported.room.id)}>Open the imported talk</a></p>
       {/if}
+      {#if !hasSummaries}<p class="soft">Its lines will not be summarised.</p>{/if}
       {#each imported.notes as note (note)}<p class="soft">{note}</p>{/each}
     {/if}
   </div>

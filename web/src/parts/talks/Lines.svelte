@@ -52,7 +52,7 @@
   /** The server reports a problem only once, but a line keeps the mark that it was cut off. */
   const trouble = $derived(
     talk.trouble !== null ? { words: talk.trouble, state: talk.troubleState ?? '' }
-    : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit.', state: 'cut_off' }
+    : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit, or by the provider.', state: 'cut_off' }
     : null,
   );
   const remedy = $derived(trouble?.state === 'cut_off' ? 'continue' : 'regenerate');
@@ -123,7 +123,7 @@
     <time class="figure" datetime={line.at} title={fullTime(line.at)}>{moment(line.at, today)}</time>
     {#if audience}<span class="audience">· {audience.words} <Names names={audience.names} /></span>{/if}
     {#if line.isFallback}<span>· Scripted, since the language model gave no answer. The model doesn’t see this line, and another answer replaces it.</span>{/if}
-    {#if line.isTruncated && anew === null}<span>· Cut off at the length limit</span>{/if}
+    {#if line.isTruncated && anew === null}<span>· Cut off</span>{/if}
     <button type="button" class="more" aria-expanded={opened === line.id} onclick={() => (opened = opened === line.id ? null : line.id)}>
       <Ellipsis size={16} aria-hidden="true" /><span class:hidden-text={!isLastAnswer}>More</span>
     </button>

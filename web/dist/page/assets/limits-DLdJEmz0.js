@@ -1,0 +1,1 @@
+function e(e){return/^(\d+|\d{1,3}([.,'’\s]\d{3})+)$/.test(e)?Number(e.replace(/\D/g,``)):NaN}function t(e){return/^(\d+|\d*[.,]\d+)$/.test(e)?Number(e.replace(`,`,`.`)):NaN}function n(e,t){let n={maximumSignificantDigits:2};return e.toLocaleString(`en`,t===null?n:{...n,style:`currency`,currency:t})}export{n,e as r,t};
