@@ -79,6 +79,7 @@ mod plot;
 mod prompt;
 mod prompt_view;
 mod queues;
+mod reasoning;
 mod recall;
 mod recovery;
 mod reloading;

@@ -87,7 +87,7 @@ pub use latency::LatencyBreakdown;
 pub use line_key::{LineKey, LineOrigin};
 pub use name::{InvalidSlug, Name, Slug};
 pub use prompt::{ChatPrompt, Prompt, PromptLine, Purpose, Quote, Recollection};
-pub use sampling::Sampling;
+pub use sampling::{ReasoningEffort, Sampling};
 pub use session::{
     AnswerState, AnswerTask, LineChanges, LineEdit, Session, SessionEvent, SessionLine,
 };

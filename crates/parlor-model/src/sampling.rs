@@ -30,7 +30,7 @@ pub struct Sampling {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "f64", range(min = -2.0, max = 2.0))]
     pub presence_penalty: Option<f64>,
-    /// The maximum number of tokens in a reply, including a model's reasoning.
+    /// The maximum number of tokens in a reply. A model whose reasoning uses them up gets separate room for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "u32", range(min = 16, max = 65_536))]
     pub reply_tokens_max: Option<u32>,
@@ -59,5 +59,37 @@ impl Sampling {
 
     pub fn reply_tokens(&self) -> u32 {
         self.reply_tokens_max.unwrap_or(Self::REPLY_TOKENS_DEFAULT)
+    }
+}
+
+/// How much a language model reasons before it replies. No model takes all of these levels.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "lowercase")]
+#[schemars(inline)]
+pub enum ReasoningEffort {
+    #[serde(rename = "none")]
+    Off,
+    Minimal,
+    Low,
+    Medium,
+    High,
+    XHigh,
+    Max,
+}
+
+impl ReasoningEffort {
+    /// The level's name in files, and in OpenAI's API.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Off => "none",
+            Self::Minimal => "minimal",
+            Self::Low => "low",
+            Self::Medium => "medium",
+            Self::High => "high",
+            Self::XHigh => "xhigh",
+            Self::Max => "max",
+        }
     }
 }

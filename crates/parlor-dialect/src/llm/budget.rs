@@ -5,7 +5,7 @@
 //! lease that is no longer needed is returned to the store. However many processes share a store, their leases and
 //! spending together stay within the limit.
 
-use super::model::{CallRank, ModelError, ModelFault, ModelRequest};
+use super::model::{CallKind, CallRank, ModelError, ModelFault, ModelRequest};
 use chrono::{DateTime, NaiveDate, TimeDelta, Utc};
 use parking_lot::Mutex;
 use parlor_model::{Clock, Slug};
@@ -22,7 +22,7 @@ const LEASE_CALLS_MAX: u64 = 32;
 const LEASE_SHARE: u64 = 100;
 /// A lease that is unused for this long is returned to the store.
 const LEASE_IDLE: TimeDelta = TimeDelta::seconds(10);
-/// After finding the budget spent, the store is not queried again for this long.
+/// After the store has refused a call, it is not asked about one of that size or larger for this long.
 const SPENT_FOR: TimeDelta = TimeDelta::seconds(1);
 /// Callers waiting on a spent budget retry after this long in case it was raised, or at midnight if that is sooner.
 const RETRY_AFTER: Duration = Duration::from_secs(30);
@@ -53,7 +53,7 @@ impl BudgetShare {
     pub(super) fn of(request: &ModelRequest) -> Self {
         match request.rank {
             _ if request.wants_embeddings => Self::Embeddings,
-            _ if request.is_summary => Self::Summaries,
+            _ if request.kind == CallKind::Summary => Self::Summaries,
             CallRank::Person | CallRank::Upkeep => Self::People,
             CallRank::World => Self::OwnLife,
         }
@@ -106,6 +106,8 @@ struct BudgetState {
     lease: UsageCorrection,
     used_at: DateTime<Utc>,
     spent_until: DateTime<Utc>,
+    /// The tokens of the call that was refused last, or zero if no calls are left.
+    refused_tokens: u64,
     /// Corrections not yet written to the store, by day.
     corrections: BTreeMap<NaiveDate, UsageCorrection>,
 }
@@ -130,6 +132,7 @@ impl DailyBudget {
                 lease: UsageCorrection::default(),
                 used_at: now,
                 spent_until: DateTime::UNIX_EPOCH,
+                refused_tokens: 0,
                 corrections: BTreeMap::new(),
             }),
             asking: tokio::sync::Mutex::new(()),
@@ -168,7 +171,7 @@ impl DailyBudget {
         // Other calls may use up the new lease first. Try a few rounds, then treat it as a refusal.
         for _ in 0..LEASES_MAX {
             let now = self.clock.now();
-            let is_spent = now < self.state.lock().spent_until;
+            let is_spent = self.state.lock().has_just_refused(tokens, now);
             if is_spent || !self.lease(calls, tokens, now.date_naive()).await? {
                 break;
             }
@@ -271,7 +274,9 @@ impl DailyBudget {
             return Ok(true);
         }
 
-        self.state.lock().spent_until = self.clock.now() + SPENT_FOR;
+        let mut state = self.state.lock();
+        state.spent_until = self.clock.now() + SPENT_FOR;
+        state.refused_tokens = if is_possible { tokens } else { 0 };
         Ok(false)
     }
 
@@ -348,6 +353,10 @@ impl DailyBudget {
 }
 
 impl BudgetState {
+    fn has_just_refused(&self, tokens: u64, now: DateTime<Utc>) -> bool {
+        now < self.spent_until && tokens >= self.refused_tokens
+    }
+
     /// The lease's shortfall: all of `calls` if it has no request left, and the missing tokens.
     fn missing(&self, calls: u64, tokens: u64) -> UsageAmount {
         let lacks_calls = self.limits.calls_max.is_some() && self.lease.calls < 1;

@@ -149,7 +149,7 @@ impl Model for Client {
         &self.transport.name
     }
 
-    /// One more than configured, because a model may need a second request with more tokens or less reasoning.
+    /// One more than configured, because a model may need a second request with less reasoning.
     fn attempts_max(&self) -> u32 {
         self.setup.options.attempts_max.saturating_add(1)
     }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::call::{Call, unfenced};
 use super::model::{
-    CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole,
+    CallKind, CallRank, Model, ModelError, ModelFault, ModelRequest, PromptTurn, Schema, TurnRole,
 };
 use super::prompt::PromptLimits;
 
@@ -47,6 +47,7 @@ impl Decider {
         ModelRequest {
             system,
             turns: vec![PromptTurn::new(TurnRole::User, &question.text)],
+            kind: CallKind::Decision,
             tokens_out_max: self.tokens_out_max,
             schema: Some(Schema {
                 name: question.name.clone(),

@@ -48,7 +48,7 @@ pub(super) enum Clue {
     OutOfMemory,
     /// The time ran out while reasoning was arriving.
     StillReasoning,
-    /// The tokens ran out before anything was said.
+    /// The tokens ran out before anything was said, or the provider reports that they ran out as an error.
     RanOut,
     /// The response to a streaming request can't be read as a stream.
     CannotStream,
@@ -251,10 +251,14 @@ fn clue_in(reported: &ProviderError, kind: ModelFault) -> Option<Clue> {
     use ModelFault::{BadRequest, ServerError, TooLong};
     match kind {
         TooLong => Some(Clue::TooLong(reported.stated_size())),
+        BadRequest | ServerError if reported.has_run_out() => Some(Clue::RanOut),
         BadRequest | ServerError if reported.refuses_system_role() => Some(Clue::NoSystemRole),
         BadRequest | ServerError if reported.is_out_of_memory() => Some(Clue::OutOfMemory),
         BadRequest if reported.refuses_tools_with_reasoning() => Some(Clue::ToolsOrReasoning),
         BadRequest if matches!(reported.status, Some(400 | 422)) => {
+            Some(Clue::Complaint(reported.complaint()))
+        }
+        ServerError if reported.blames_effort_or_schema() => {
             Some(Clue::Complaint(reported.complaint()))
         }
         _ => None,

@@ -5,6 +5,7 @@ mod entry;
 mod temperature;
 
 pub(super) use entry::{ListEntry, entry_of};
+pub use temperature::is_known_to_ignore_temperature;
 pub(super) use temperature::{FLASH_ALIASES, gemini_version, ignores_temperature};
 
 use super::fault::{ErrorContext, NOT_JSON};

@@ -50,7 +50,7 @@ struct MeteredModel {
 
 /// A call that the budgets allow.
 struct AdmittedCall<'a> {
-    /// The request, with its attempts and reply length limited to the remaining budget.
+    /// The request, with its attempts, reply length and room for reasoning limited to the remaining budget.
     request: ModelRequest,
     ticket: CallTickets<'a>,
     person: Option<PersonCall>,
@@ -77,7 +77,7 @@ impl MeteredModel {
     ) -> Result<AdmittedCall<'_>, ModelError> {
         let people = &self.meter.people;
         let mut request = request.clone();
-        let worst_case = TokenCount::new(tokens_in, request.tokens_out_max.into());
+        let worst_case = TokenCount::new(tokens_in, request.written_tokens_max().into());
         let worst_case = people.rules.spending_max(self.name(), worst_case);
         let share = BudgetShare::of(&request);
         let is_for_memory = share.part() != BudgetPart::Lines;
@@ -90,27 +90,49 @@ impl MeteredModel {
         };
 
         // Shorten the reply to what the person can afford, unless it is JSON, which is useless when truncated.
-        if let Some(person) = person
-            .as_ref()
-            .filter(|_| request.schema.is_none() && !is_for_memory)
-        {
+        if let Some(person) = person.as_ref().filter(|_| !is_for_memory) {
             let left = people
                 .rules
                 .reply_tokens_max(self.name(), person.taken, tokens_in);
-            request.tokens_out_max = request.tokens_out_max.min(left);
+            if request.schema.is_none() {
+                request.tokens_out_max = request.tokens_out_max.min(left);
+            }
+            request.room = request
+                .room
+                .reduced_to(left.saturating_sub(request.tokens_out_max));
         }
 
         let own_max = self.model.attempts_max().max(1);
         let calls = request.attempts_max.unwrap_or(own_max).clamp(1, own_max);
-        let tokens = tokens_in + u64::from(request.tokens_out_max);
-        let budgets = [self.budget.of(share), self.meter.server_budget.of(share)];
-        let ticket = CallTickets::admit(budgets, calls.into(), tokens).await?;
+        let ticket = self.reserve(&mut request, calls, tokens_in).await?;
         request.attempts_max = Some(u32::try_from(ticket.calls).unwrap_or(calls));
         Ok(AdmittedCall {
             request,
             ticket,
             person,
         })
+    }
+
+    /// Reserves a call in the world's and the server's budgets. If they are nearly spent, it gets only the room for
+    /// reasoning that it is expected to need.
+    async fn reserve(
+        &self,
+        request: &mut ModelRequest,
+        calls: u32,
+        tokens_in: u64,
+    ) -> Result<CallTickets<'_>, ModelError> {
+        let share = BudgetShare::of(request);
+        let budgets = [self.budget.of(share), self.meter.server_budget.of(share)];
+        loop {
+            let tokens = tokens_in + u64::from(request.written_tokens_max());
+            let least = request.room.reduced_to(0);
+            match CallTickets::admit(budgets, calls.into(), tokens).await {
+                Err(error) if error.kind == ModelFault::BudgetSpent && least != request.room => {
+                    request.room = least;
+                }
+                admitted => return admitted,
+            }
+        }
     }
 
     fn failed(&self, day: NaiveDate, kind: &str) {

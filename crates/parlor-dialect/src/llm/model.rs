@@ -1,8 +1,10 @@
 //! The interface of a language model: requests, completions and errors.
 
 mod error;
+mod reasoning;
 
 pub use error::{FittingSize, MESSAGE_CHARS_MAX, ModelError, ModelFault};
+pub use reasoning::{CallKind, ReasoningRoom, ReasoningRooms};
 
 use super::tokens::{estimate, offer_tokens, use_tokens};
 use std::collections::BTreeMap;
@@ -12,7 +14,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parlor_model::client::{ReplyForm, ToolCall, ToolUse};
 use parlor_model::past_talks::Embedding;
-use parlor_model::{Sampling, TokenCount, TokenPrice};
+use parlor_model::{ReasoningEffort, Sampling, TokenCount, TokenPrice};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 
@@ -145,9 +147,10 @@ impl ModelPrice {
 pub struct ModelHabits {
     /// Request settings that the provider has refused, by their API names. Later requests omit them.
     pub refused_settings: Vec<&'static str>,
-    /// The next request will include a setting that the provider has not seen yet, because a reply showed that the
-    /// model needs it.
+    /// The next request for an answer will include a setting that the provider has not seen yet, because a reply showed
+    /// that the model needs it.
     pub has_untried_settings: bool,
+    pub rooms: ReasoningRooms,
     pub thinks_aloud: ThinksAloud,
     /// After the model has refused a prompt as too long, the longest prompt that it is known to accept, as counted by
     /// [`estimate`].
@@ -179,8 +182,16 @@ pub struct ModelRequest {
     pub system: String,
     /// The conversation, oldest first. The last turn is the one to answer.
     pub turns: Vec<PromptTurn>,
-    /// Maximum number of tokens in the reply.
+    #[serde(skip)]
+    pub kind: CallKind,
+    /// Maximum number of tokens in the reply, apart from `room`.
     pub tokens_out_max: u32,
+    #[serde(skip)]
+    pub room: ReasoningRoom,
+    /// The effort that the caller insists on: the call fails if the model refuses it. Otherwise the effort follows from
+    /// the kind of call.
+    #[serde(skip)]
+    pub fixed_effort: Option<ReasoningEffort>,
     /// Settings that are unset are not sent. The reply length is taken from `tokens_out_max`.
     #[serde(default)]
     pub sampling: Sampling,
@@ -194,8 +205,8 @@ pub struct ModelRequest {
     /// A client's tools and format. Unlike `schema`, they are never left out.
     #[serde(default, skip_serializing_if = "ReplyForm::is_plain")]
     pub form: ReplyForm,
-    /// A client has set `tokens_out_max`. It receives whatever was written up to that limit, which is not raised for a
-    /// model that reasons.
+    /// A client has set `tokens_out_max`. It receives whatever was written up to that limit, and there is no room for
+    /// reasoning beyond it.
     #[serde(skip)]
     pub has_firm_limit: bool,
     /// Limits this call to fewer requests than the client would make.
@@ -206,21 +217,15 @@ pub struct ModelRequest {
     pub payer: Option<Uuid>,
     #[serde(skip)]
     pub rank: CallRank,
-    /// A client of `/v1` has shaped this request, so a refusal of it says nothing about other requests.
-    #[serde(skip)]
-    pub is_from_client: bool,
     /// How much a client wants the model to reason, as a value of OpenAI's API.
     #[serde(skip)]
-    pub reasoning_effort: Option<String>,
+    pub client_effort: Option<String>,
     /// A client's seed for the model's sampling.
     #[serde(skip)]
     pub seed: Option<i64>,
     /// The reply may be long, so the attempt's timeout does not apply to reasoning within its text.
     #[serde(skip)]
     pub is_long: bool,
-    /// The request asks for a summary, which has a budget of its own.
-    #[serde(skip)]
-    pub is_summary: bool,
     /// The request asks for an embedding of each turn instead of a reply.
     #[serde(skip)]
     pub wants_embeddings: bool,
@@ -254,6 +259,11 @@ impl ModelRequest {
             .iter()
             .map(|turn| estimate(&turn.text) + use_tokens(&turn.uses));
         estimate(&self.system) + offer_tokens(&self.form) + turns.sum::<usize>()
+    }
+
+    /// The most tokens that the model may write, including its reasoning.
+    pub(super) fn written_tokens_max(&self) -> u32 {
+        self.tokens_out_max.saturating_add(self.room.tokens)
     }
 
     /// The turns in the form that every provider accepts: a user turn first, then alternating roles. Consecutive
@@ -327,6 +337,9 @@ pub struct Schema {
 pub struct SentSettings {
     /// `None` if it was left to the provider.
     pub temperature: Option<f64>,
+    /// `None` if it was left to the provider, or was a client's.
+    pub effort: Option<ReasoningEffort>,
+    /// It includes the room for reasoning.
     pub tokens_out_max: u32,
     /// Whether the provider was given the reply's schema to enforce.
     pub has_schema: bool,
@@ -344,6 +357,8 @@ pub struct Completion {
     pub embeddings: Vec<Embedding>,
     /// The reply was truncated: by the token limit, or for a reason that is not a normal end.
     pub is_cut: bool,
+    /// Set if the model ran out of tokens before it could finish, and a second try with this room may succeed.
+    pub next_room: Option<ReasoningRoom>,
     /// The tokens of the request that gave this reply, as the provider counts them; estimated where it doesn't say.
     pub tokens: TokenCount,
     /// The tokens of all attempts, failed ones too.

@@ -2,12 +2,13 @@
 //! truncates a prompt that exceeds its default.
 
 use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::ReasoningEffort;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::model::ModelRequest;
 use super::parameters::FurtherParameters;
-use super::settings::{RequestSetting, reply_tokens, sampling_settings};
+use super::settings::{RequestSetting, effort_in, reply_tokens, sampling_settings, schema_in};
 use super::spec::Provider;
 use super::tools;
 
@@ -108,15 +109,13 @@ pub(super) fn body(
         "options": options,
         "messages": system.into_iter().chain(turns).collect::<Vec<_>>(),
     });
-    if has(RequestSetting::Effort) {
-        body["think"] = json!(false);
+    match effort_in(settings) {
+        Some(ReasoningEffort::Off) => body["think"] = json!(false),
+        Some(level) => body["think"] = json!(level),
+        None => {}
     }
-    if has(RequestSetting::EffortLevel) {
-        body["think"] = json!("low");
-    }
-    if has(RequestSetting::Schema) {
-        // The schema is in the prompt as well.
-        body["format"] = json!("json");
+    if let Some(schema) = schema_in(request, settings) {
+        body["format"] = schema;
     }
     tools::add_form(&mut body, &request.form, Provider::Ollama);
 

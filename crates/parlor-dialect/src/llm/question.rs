@@ -2,11 +2,11 @@
 //! manage.
 
 use super::call::Call;
-use super::model::{CallRank, Model, ModelRequest, PromptTurn, TurnRole};
+use super::model::{CallKind, CallRank, Model, ModelRequest, PromptTurn, TurnRole};
 use super::prompt::data;
 use super::tokens::{estimate, head};
 use crate::phrases::tail;
-use parlor_model::{PromptLine, Sampling};
+use parlor_model::PromptLine;
 use parlor_ports::dialect::MeaningQuestion;
 use uuid::Uuid;
 
@@ -70,13 +70,7 @@ pub(super) async fn ask(
     payer: Option<Uuid>,
     question: MeaningQuestion<'_>,
 ) -> Option<bool> {
-    let likeliest_word = Sampling {
-        temperature: Some(0.0),
-        ..Sampling::default()
-    };
-    let call = Call::new(model, payer)
-        .ranked(CallRank::Person)
-        .with_sampling(likeliest_word);
+    let call = Call::new(model, payer).ranked(CallRank::Person);
     let request = request_for(question);
 
     let answer = call.text(|_| request.clone(), |reply| Ok(yes_or_no(reply)));
@@ -115,6 +109,7 @@ fn request_for(question: MeaningQuestion<'_>) -> ModelRequest {
     ModelRequest {
         system: task,
         turns,
+        kind: CallKind::Question,
         tokens_out_max: REPLY_TOKENS_MAX,
         ..ModelRequest::default()
     }

@@ -2,20 +2,20 @@
 //! within a year. Instead a request uses as few settings as possible, settings that the provider refuses are omitted
 //! from requests like it, and what replies reveal about the model is remembered.
 
+mod reasoning;
 mod refusals;
 
-use super::model::{ModelHabits, ModelRequest, ThinksAloud};
-use parlor_model::Sampling;
-use refusals::RefusalsByProfile;
-use std::collections::BTreeSet;
+pub(super) use reasoning::{ReasoningLessons, ReasoningOutlook, ReplySizes};
+
+use super::model::{CallKind, ModelHabits, ModelRequest, ReasoningRooms, ThinksAloud};
+use parlor_model::{ReasoningEffort, Sampling};
+use refusals::{RefusalsByProfile, RefusedParts};
 use std::ops::RangeInclusive;
 
 use super::caches::MarkStyle;
 use super::clean::Thoughts;
+use super::schema_bounds;
 use super::spec::{NamedModel, Provider};
-
-/// Extra reply tokens for a model that has exhausted its limit before saying anything.
-const ROOM_TOKENS: u32 = 8_192;
 
 /// A smaller number in a complaint about the length of replies is about something else.
 const REPLY_TOKENS_LEAST: u32 = 512;
@@ -30,14 +30,14 @@ const PLAIN_REPLIES: u32 = 10;
 /// are contained in others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum RequestSetting {
-    /// [`ROOM_TOKENS`] added to the token limit.
+    /// How much the model is to reason.
+    Effort(ReasoningEffort),
+    /// The effort that a client wants, as the client has written it.
+    ClientEffort,
+    /// The room for reasoning, added to the token limit.
     Room,
-    /// For Ollama's models that reason although they are told not to: they take only a level.
-    EffortLevel,
-    /// The reasoning effort that a client wants, or else a low one.
-    Effort,
-    /// No reasoning at all.
-    NoEffort,
+    /// The bounds on numbers and lengths in the schema, which not every provider can enforce.
+    SchemaBounds,
     /// The schema of the reply, which is in the prompt as well.
     Schema,
     /// Marks for the provider's cache of prompts.
@@ -60,10 +60,15 @@ impl RequestSetting {
     /// The setting's name in a provider's API.
     pub(super) const fn name(self, provider: Provider) -> &'static str {
         match (self, provider) {
-            (Self::Effort, Provider::OpenAi) | (Self::NoEffort, _) => "reasoning_effort",
-            (Self::Effort, Provider::Gemini) => "thinkingLevel",
-            (Self::Effort, Provider::Anthropic) => "effort",
-            (Self::Effort, Provider::Ollama) | (Self::EffortLevel, _) => "think",
+            (Self::Effort(_), Provider::OpenAi) | (Self::ClientEffort, _) => "reasoning_effort",
+            (Self::Effort(_), Provider::Gemini) => "thinkingConfig",
+            (
+                Self::Effort(ReasoningEffort::Off | ReasoningEffort::Minimal),
+                Provider::Anthropic,
+            ) => "thinking",
+            (Self::Effort(_), Provider::Anthropic) => "effort",
+            (Self::Effort(_), Provider::Ollama) => "think",
+            (Self::SchemaBounds, _) => "the bounds in a schema",
             (Self::Schema, Provider::OpenAi) => "response_format",
             (Self::Schema, Provider::Gemini) => "responseJsonSchema",
             (Self::Schema, Provider::Anthropic) => "output_config",
@@ -93,8 +98,8 @@ impl RequestSetting {
     /// Prefixes of the words that refer to this setting, in lower case and without `_`.
     const fn stems(self) -> &'static [&'static str] {
         match self {
-            Self::Effort | Self::EffortLevel | Self::NoEffort => &["think", "reasoning", "effort"],
-            Self::Schema => &[
+            Self::Effort(_) | Self::ClientEffort => &["think", "reasoning", "effort"],
+            Self::Schema | Self::SchemaBounds => &[
                 "responseformat",
                 "responsejson",
                 "responsemime",
@@ -124,6 +129,11 @@ impl RequestSetting {
         }
     }
 
+    /// True for a setting that Parlor adds of its own accord, and so suspects if a complaint names none.
+    const fn is_about_reasoning(self) -> bool {
+        matches!(self, Self::Effort(_) | Self::Room)
+    }
+
     fn is_meant_by(self, complaint: &str) -> bool {
         let is_part = |c: char| c.is_alphanumeric() || c == '_';
         complaint.split(|c| !is_part(c)).any(|word| {
@@ -133,10 +143,36 @@ impl RequestSetting {
     }
 }
 
+/// The token limit that is sent.
 pub(super) fn reply_tokens(request: &ModelRequest, settings: &[RequestSetting]) -> u32 {
-    let has_room = settings.contains(&RequestSetting::Room);
-    let room = if has_room { ROOM_TOKENS } else { 0 };
-    request.tokens_out_max.saturating_add(room)
+    if settings.contains(&RequestSetting::Room) {
+        request.written_tokens_max()
+    } else {
+        request.tokens_out_max
+    }
+}
+
+/// The effort that is sent, unless it is a client's.
+pub(super) fn effort_in(settings: &[RequestSetting]) -> Option<ReasoningEffort> {
+    settings.iter().find_map(|setting| match setting {
+        RequestSetting::Effort(effort) => Some(*effort),
+        _ => None,
+    })
+}
+
+/// The reply's schema as it is sent, if it is.
+pub(super) fn schema_in(
+    request: &ModelRequest,
+    settings: &[RequestSetting],
+) -> Option<serde_json::Value> {
+    let schema = &request.schema.as_ref()?.schema;
+    settings.contains(&RequestSetting::Schema).then(|| {
+        if settings.contains(&RequestSetting::SchemaBounds) {
+            schema.clone()
+        } else {
+            schema_bounds::without_bounds(schema)
+        }
+    })
 }
 
 /// The settings that `sampling` asks for, each with its value.
@@ -154,15 +190,11 @@ pub(super) fn sampling_settings(
 }
 
 /// What has been learned about one model. An unknown model gets the fewest settings.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct AcceptedSettings {
     refused: RefusalsByProfile,
-    /// The model reasons at length by default.
-    thinks: bool,
-    /// Its reasoning has used up a reply's whole token limit.
-    needs_room: bool,
-    /// Settings that were added in response to a reply, and that no successful request has used yet.
-    unproven: BTreeSet<RequestSetting>,
+    /// In the order of [`CallKind::ALL`].
+    reasoning: [ReasoningLessons; CallKind::ALL.len()],
     pub(super) has_no_system_role: bool,
     /// How many more replies are requested without streaming, because a stream could not be read.
     whole_left: u32,
@@ -174,7 +206,25 @@ pub(super) struct AcceptedSettings {
     replies: u32,
 }
 
+impl Default for AcceptedSettings {
+    fn default() -> Self {
+        Self {
+            refused: RefusalsByProfile::default(),
+            reasoning: CallKind::ALL.map(ReasoningLessons::new),
+            has_no_system_role: false,
+            whole_left: 0,
+            unread_streams: 0,
+            thoughts: Thoughts::default(),
+            replies: 0,
+        }
+    }
+}
+
 impl AcceptedSettings {
+    pub(super) fn reasoning(&mut self, kind: CallKind) -> &mut ReasoningLessons {
+        &mut self.reasoning[kind as usize]
+    }
+
     /// The settings of the next request.
     pub(super) fn choose(
         &self,
@@ -187,12 +237,6 @@ impl AcceptedSettings {
         let refused = self.refused.of(request);
         let is_free = |setting: &S| !refused.settings.contains(setting);
 
-        let names_effort = match provider {
-            Provider::OpenAi => self.thinks || request.reasoning_effort.is_some(),
-            // Ollama's models think for minutes unless told not to, and all of them accept the setting.
-            Provider::Ollama => true,
-            Provider::Gemini | Provider::Anthropic => self.thinks,
-        };
         let streamed = wants_stream && self.whole_left == 0 && is_free(&S::Stream);
         // OpenAI's own models all accept the new name; compatible servers know the old one.
         let limits = match provider {
@@ -201,11 +245,14 @@ impl AcceptedSettings {
             _ => [S::MaxTokens; 2],
         };
 
+        let schema = request.schema.as_ref();
+        let has_bounds = schema.is_some_and(|one| schema_bounds::has_bounds(&one.schema));
         let wanted = [
-            (S::Room, self.needs_room && !request.has_firm_limit),
-            (S::Effort, names_effort && !refused.is_reasoning_refused),
-            (S::NoEffort, refused.is_reasoning_refused),
-            (S::EffortLevel, self.thinks && provider == Provider::Ollama),
+            (S::Room, request.room.tokens > 0),
+            (
+                S::SchemaBounds,
+                has_bounds && provider != Provider::Anthropic,
+            ),
             (S::Schema, request.schema.is_some()),
             (S::CacheMarks, MarkStyle::of(model).is_some()),
             (
@@ -222,12 +269,36 @@ impl AcceptedSettings {
         let wanted = wanted.map(|(s, _)| s).chain(sampling);
         let mut chosen: Vec<_> = wanted.filter(is_free).collect();
         chosen.extend(limits.into_iter().find(is_free));
+        chosen.extend(self.effort(request, provider, &refused));
         chosen.sort_unstable();
         chosen
     }
 
+    /// The setting for the effort of a request, if it gets one.
+    fn effort(
+        &self,
+        request: &ModelRequest,
+        provider: Provider,
+        refused: &RefusedParts,
+    ) -> Option<RequestSetting> {
+        if let Some(effort) = refused.required_effort(request) {
+            return Some(RequestSetting::Effort(effort));
+        }
+
+        let is_free = |setting: &RequestSetting| !refused.settings.contains(setting);
+        if provider == Provider::OpenAi && request.client_effort.is_some() {
+            return Some(RequestSetting::ClientEffort).filter(is_free);
+        }
+        let efforts = self.reasoning[request.kind as usize].efforts(provider);
+        efforts
+            .iter()
+            .copied()
+            .map(RequestSetting::Effort)
+            .find(is_free)
+    }
+
     /// Works out from the provider's complaint which of the `sent` settings it refuses, and remembers that. If the
-    /// complaint names none, a newly added setting is blamed.
+    /// complaint names none, an effort or a room that has never been accepted is blamed.
     pub(super) fn refuse(
         &mut self,
         request: &ModelRequest,
@@ -235,20 +306,26 @@ impl AcceptedSettings {
         sent: &[RequestSetting],
         provider: Provider,
     ) -> Option<RequestSetting> {
-        use RequestSetting::{MaxCompletionTokens, MaxTokens, NoEffort};
+        use RequestSetting::{Effort, MaxCompletionTokens, MaxTokens};
         // A reply always needs a token limit, so that setting can be dropped only if its other name is still usable.
-        let before = self.refused.of(request).settings;
+        let known = self.refused.of(request);
+        let before = &known.settings;
         let can_be_dropped = |setting: &&RequestSetting| match setting {
             MaxTokens => provider == Provider::OpenAi && !before.contains(&MaxCompletionTokens),
             MaxCompletionTokens => !before.contains(&MaxTokens),
-            NoEffort => false,
             _ => true,
+        };
+        let is_fixed =
+            |setting: &RequestSetting| known.required_effort(request).map(Effort) == Some(*setting);
+        let proven = &self.reasoning[request.kind as usize].proven;
+        let is_suspect = |setting: &&RequestSetting| {
+            setting.is_about_reasoning() && !is_fixed(setting) && !proven.contains(setting)
         };
 
         let mut sent = sent.iter().filter(can_be_dropped);
         let named = sent.clone().find(|setting| setting.is_meant_by(complaint));
-        let Some(&refused) = named.or_else(|| sent.find(|setting| self.unproven.contains(setting)))
-        else {
+        let blamed = named.or_else(|| sent.find(is_suspect));
+        let Some(&refused) = blamed.filter(|setting| !is_fixed(setting)) else {
             // Leaving out settings has not helped, so they may have been blamed wrongly.
             self.refused.forget(request);
             return None;
@@ -256,6 +333,22 @@ impl AcceptedSettings {
 
         self.refused.entry(request).settings.insert(refused);
         Some(refused)
+    }
+
+    /// Returns true if requests like this one can have room for reasoning. A refusal of it may have been about something
+    /// else, so it is tried once more when the model turns out to need it.
+    pub(super) fn allow_room(&mut self, request: &ModelRequest) -> bool {
+        if !self
+            .refused
+            .of(request)
+            .settings
+            .contains(&RequestSetting::Room)
+        {
+            return true;
+        }
+        let refused = self.refused.entry(request);
+        !std::mem::replace(&mut refused.has_retried_room, true)
+            && refused.settings.remove(&RequestSetting::Room)
     }
 
     pub(super) fn forgo_reasoning(&mut self, request: &ModelRequest) {
@@ -267,11 +360,12 @@ impl AcceptedSettings {
         refused.reply_tokens_min..=refused.reply_tokens_max.unwrap_or(u32::MAX)
     }
 
-    /// Remembers the nearest limit that the provider allows, if its complaint is about the limit's value. The complaint
+    /// Remembers the nearest limit that the provider allows, if its complaint is about the `wanted` one. The complaint
     /// may be only a field's name, in which case the number is in `said`, the provider's full message.
     pub(super) fn refuse_length(
         &mut self,
         request: &ModelRequest,
+        wanted: u32,
         complaint: &str,
         said: &str,
     ) -> Option<u32> {
@@ -279,7 +373,6 @@ impl AcceptedSettings {
             return None;
         }
 
-        let wanted = request.tokens_out_max;
         let complaint = format!("{complaint} {said}").replace(',', "");
         if wanted < LOWEST_LIMIT_TOKENS && complaint.contains(&LOWEST_LIMIT_TOKENS.to_string()) {
             self.refused.entry(request).reply_tokens_min = LOWEST_LIMIT_TOKENS;
@@ -296,26 +389,13 @@ impl AcceptedSettings {
     }
 
     /// Learns from a successful reply.
-    pub(super) fn answered(&mut self, sent: &[RequestSetting]) {
-        self.unproven.retain(|setting| !sent.contains(setting));
+    pub(super) fn answered(&mut self, kind: CallKind, sent: &[RequestSetting]) {
+        self.reasoning(kind).proven.extend(sent);
         if sent.contains(&RequestSetting::Stream) {
             self.unread_streams = 0;
         } else {
             self.whole_left = self.whole_left.saturating_sub(1);
         }
-    }
-
-    /// Records that the model is to be asked for less reasoning. Returns true if that is new.
-    pub(super) fn reasons_at_length(&mut self) -> bool {
-        let is_new = !std::mem::replace(&mut self.thinks, true);
-        if is_new {
-            self.unproven.insert(RequestSetting::Effort);
-        }
-        is_new
-    }
-
-    pub(super) fn is_known_to_reason(&self) -> bool {
-        self.thinks
     }
 
     /// Learns from a reply's text how the model marks its reasoning.
@@ -345,19 +425,6 @@ impl AcceptedSettings {
         self.thoughts == Thoughts::EndAlone && self.replies == 0
     }
 
-    /// Records that the tokens ran out before anything was said. Returns true if the next request gets more.
-    pub(super) fn give_room(&mut self, request: &ModelRequest) -> bool {
-        if !self.needs_room {
-            self.needs_room = true;
-            self.unproven.insert(RequestSetting::Room);
-        }
-        !self
-            .refused
-            .of(request)
-            .settings
-            .contains(&RequestSetting::Room)
-    }
-
     /// Records that the response to a streaming request was not a stream. Either the server can't stream, or it
     /// happened to send an error. So streaming is tried again, at growing intervals.
     pub(super) fn could_not_stream(&mut self) {
@@ -380,9 +447,21 @@ impl AcceptedSettings {
         let name = |setting: &RequestSetting| setting.name(model.provider());
         let stream = (self.unread_streams > 0).then_some(&RequestSetting::Stream);
         let refused = self.refused.own();
+
+        let answers = &self.reasoning[CallKind::Answer as usize];
+        let efforts = answers.efforts(model.provider()).iter().copied();
+        let effort = efforts
+            .map(RequestSetting::Effort)
+            .find(|one| !refused.contains(one));
+        let room = (answers.room().tokens > 0).then_some(RequestSetting::Room);
+        let mut next = effort.into_iter().chain(room);
+
+        let mut refused_settings: Vec<_> = refused.iter().chain(stream).map(name).collect();
+        refused_settings.dedup();
         ModelHabits {
-            refused_settings: refused.iter().chain(stream).map(name).collect(),
-            has_untried_settings: !self.unproven.is_subset(&refused),
+            refused_settings,
+            has_untried_settings: next.any(|setting| !answers.proven.contains(&setting)),
+            rooms: ReasoningRooms(self.reasoning.each_ref().map(ReasoningLessons::room)),
             thinks_aloud: self.thinks_aloud(model.is_official()),
             ..ModelHabits::default()
         }

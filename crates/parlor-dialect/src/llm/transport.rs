@@ -9,6 +9,7 @@
 //! The crate builds the providers' request bodies and finds the text in their replies. The address, key, timeouts,
 //! limits, choice of settings, token counts and errors are handled here.
 
+mod answer_limit;
 mod attempt;
 mod embeddings;
 mod frames;
@@ -38,7 +39,9 @@ use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
 use super::keys::{ProviderKey, ProviderKeys};
 use super::listing::ListEntry;
-use super::model::{ModelError, ModelFault, ModelHabits, ModelRequest, ReplySink, SentSettings};
+use super::model::{
+    ModelError, ModelFault, ModelHabits, ModelRequest, ReasoningRoom, ReplySink, SentSettings,
+};
 use super::ollama::ContextWindow;
 use super::options::ClientOptions;
 use super::prompt_size::{self, AcceptedSize, StatedSize};
@@ -58,6 +61,7 @@ pub(super) struct Reply {
     pub(super) calls: Vec<ToolCall>,
     pub(super) embeddings: Vec<Embedding>,
     pub(super) is_cut: bool,
+    pub(super) next_room: Option<ReasoningRoom>,
     pub(super) version: Option<String>,
     pub(super) sent: Option<SentSettings>,
     pub(super) tokens: TokenCount,
@@ -89,7 +93,7 @@ pub(super) enum NextAttempt {
     AfterBackoff,
     /// Retry immediately, in a form that the provider accepts. The refused request was not processed or charged.
     WithAmendedRequest,
-    /// Retry immediately, with more tokens or less reasoning.
+    /// Retry immediately, with less reasoning.
     Immediately,
     /// Don't retry: it would fail again and cost as much.
     Never,
@@ -196,16 +200,25 @@ impl Transport {
         match outcome {
             Ok(is_cut) => {
                 slot.begin();
-                let reply = Reply {
+                let answer_end = attempt.answer_end();
+                let is_unfinished = attempt.incoming.is_unfinished();
+                let mut reply = Reply {
                     version: attempt.incoming.version,
                     sent: Some(sent),
                     text: attempt.incoming.text,
                     calls: attempt.incoming.calls.lock().finished(),
                     embeddings: Vec::new(),
                     is_cut,
+                    next_room: None,
                     tokens: tokens.unwrap_or_default(),
                 };
-                self.learn_from_reply(&plan, &reply, slot.due_since().elapsed());
+                self.learn_from_reply(&plan, &mut reply, is_unfinished, slot.due_since().elapsed());
+
+                if let Some(end) = answer_end {
+                    reply.text.truncate(end);
+                    reply.calls.clear();
+                    reply.is_cut = true;
+                }
                 Ok(reply)
             }
             Err(mut failure) => {
@@ -215,8 +228,9 @@ impl Transport {
                     failure.error.kind = ModelFault::ServerError;
                 }
 
-                let prompt = TokenCount::new(plan.prompt_tokens as u64, 0);
-                let presumed = failure.is_processed.then_some(prompt);
+                let reasoning = plan.room_tokens().min(request.room.needed);
+                let usual = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
+                let presumed = failure.is_processed.then_some(usual);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();
                 let mut failure = tools::reclassify(failure, request);
                 failure.error.sent = Some(Box::new(sent));
@@ -238,8 +252,8 @@ impl Transport {
             .choose(request, &self.model, wants_stream);
         let mut plan = RequestPlan::new(request, settings);
 
-        let learned = self.learned.lock();
-        plan.waits_for_reasoning = learned.settings.is_known_to_reason();
+        let mut learned = self.learned.lock();
+        plan.waits_for_reasoning = learned.settings.reasoning(request.kind).is_waited_for();
         if learned.settings.has_no_system_role {
             plan.put_system_into_first_turn();
         }
@@ -251,11 +265,7 @@ impl Transport {
         }
 
         if let Some(context) = learned.size.stated_context(now) {
-            plan.limit_reply(prompt_size::reply_room(
-                context,
-                plan.prompt_tokens,
-                plan.reply_tokens(),
-            ));
+            plan.fit_into(context);
         }
         plan
     }
@@ -270,7 +280,9 @@ impl Transport {
         let own = reported
             .filter(|size| size.is_fixed)
             .map(|size| size.tokens);
-        let needed = plan.prompt_tokens + plan.reply_tokens() as usize;
+        // A larger window takes memory and reloads the model, so it doesn't grow for room that may not be needed.
+        let room = plan.room_tokens().min(plan.request.room.needed);
+        let needed = plan.prompt_tokens + plan.request.tokens_out_max as usize + room as usize;
         let window = self.learned.lock().window.choose(needed, own, now);
 
         if plan.prompt_tokens
@@ -282,11 +294,10 @@ impl Transport {
             return Err(RequestFailure::from(error).with(clue));
         }
 
-        plan.limit_reply(prompt_size::reply_room(
-            window,
-            plan.prompt_tokens,
-            plan.reply_tokens(),
-        ));
+        let was_cramped = plan.is_cramped;
+        plan.fit_into(window);
+        plan.is_cramped =
+            was_cramped || needed > window as usize || own.is_some() && plan.is_cramped;
         plan.window = Some(window);
         Ok(())
     }

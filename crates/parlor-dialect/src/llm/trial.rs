@@ -8,7 +8,7 @@ use super::repeats::SaidBefore;
 use parlor_model::World;
 use std::sync::Arc;
 
-const ASKED_MAX: u32 = 2;
+const ASKED_MAX: u32 = 4;
 
 /// Asks for one word, streamed and with the settings used for the lines of `world`. Asks again if the reply shows
 /// that later requests will use different settings. Returns the word, if the reply has one. Unlike a
@@ -18,7 +18,7 @@ const ASKED_MAX: u32 = 2;
 /// Fails if requests for lines would fail too.
 pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>, ModelError> {
     let limits = PromptLimits::from(&world.llm);
-    let request = ModelRequest {
+    let mut request = ModelRequest {
         system: "Reply with one word.".to_owned(),
         turns: vec![PromptTurn::new(TurnRole::User, "Hello!")],
         tokens_out_max: limits.reply_tokens_max,
@@ -33,10 +33,16 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
         let chars_max = limits.line_chars_max as usize;
         let stream = Stream::new(&speakers, chars_max, model.habits().thinks_aloud);
         let mut draft = LineDraft::new(stream, &before, None);
-        let reply = model.complete(&request, Some(&mut draft)).await?;
+        request.room = model.habits().rooms.of(request.kind);
+        let result = model.complete(&request, Some(&mut draft)).await;
+
         asked += 1;
-        if asked == ASKED_MAX || !model.habits().has_untried_settings {
-            return Ok(draft.finish(&reply));
+        let would_differ = match &result {
+            Ok(_) => model.habits().has_untried_settings,
+            Err(error) => error.next_room.is_some(),
+        };
+        if asked == ASKED_MAX || !would_differ {
+            return Ok(draft.finish(&result?));
         }
     }
 }

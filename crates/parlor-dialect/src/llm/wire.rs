@@ -2,16 +2,18 @@
 
 use genai::adapter::AdapterKind;
 use genai::chat::{
-    ChatMessage, ChatOptions, ChatRequest, ChatResponseFormat, JsonSpec, ReasoningEffort,
+    ChatMessage, ChatOptions, ChatRequest, ChatResponseFormat, JsonSchemaDialect, JsonSpec,
+    sanitize_json_schema,
 };
 use genai::resolver::{AuthData, Endpoint};
 use genai::{Headers, ModelIden, ServiceTarget};
+use parlor_model::ReasoningEffort;
 use serde_json::{Value, json};
 
 use super::messages;
 use super::model::{ModelRequest, TurnRole};
 use super::parameters::{FurtherParameters, samplers};
-use super::settings::{RequestSetting, reply_tokens, sampling_settings};
+use super::settings::{RequestSetting, effort_in, reply_tokens, sampling_settings, schema_in};
 use super::spec::{NamedModel, Provider};
 use super::tools;
 
@@ -39,16 +41,6 @@ pub(super) fn chat_options(
         body["max_completion_tokens"] = json!(tokens);
     }
 
-    if has(RequestSetting::Effort) {
-        options = options.with_reasoning_effort(ReasoningEffort::Low);
-        if let (Provider::OpenAi, Some(effort)) = (provider, &request.reasoning_effort) {
-            body["reasoning_effort"] = json!(effort);
-        }
-    }
-    if has(RequestSetting::NoEffort) {
-        body["reasoning_effort"] = json!("none");
-    }
-
     if has(RequestSetting::Temperature) {
         options.temperature = provider.temperature_for(request.sampling.temperature);
     }
@@ -59,9 +51,8 @@ pub(super) fn chat_options(
         options = options.with_stop_sequences(request.stop.clone());
     }
 
-    let schema = request.schema.as_ref();
-    if let Some(schema) = schema.filter(|_| has(RequestSetting::Schema)) {
-        let format = JsonSpec::new(schema.name.clone(), schema.schema.clone());
+    if let Some((named, schema)) = request.schema.as_ref().zip(schema_in(request, settings)) {
+        let format = JsonSpec::new(named.name.clone(), schema);
         options = options.with_response_format(format);
     }
     if let Some(format) = tools::add_form(&mut body, &request.form, provider) {
@@ -74,6 +65,12 @@ pub(super) fn chat_options(
 
     messages::add(&mut body, request, model, has(RequestSetting::CacheMarks));
     add_penalties(&mut body, request, provider, settings, &options);
+    if let Some(effort) = effort_in(settings) {
+        add_effort(&mut body, effort, provider, &options);
+    }
+    if has(RequestSetting::ClientEffort) {
+        body["reasoning_effort"] = json!(request.client_effort);
+    }
 
     if provider == Provider::Gemini
         && (has(RequestSetting::Seed) || !further.is_empty())
@@ -86,6 +83,48 @@ pub(super) fn chat_options(
         samplers(&mut body, provider)["seed"] = json!(request.seed);
     }
     options.with_extra_body(body)
+}
+
+/// Adds the effort directly, because the library replaces levels that it doesn't know a model to have.
+fn add_effort(
+    body: &mut Value,
+    effort: ReasoningEffort,
+    provider: Provider,
+    options: &ChatOptions,
+) {
+    use ReasoningEffort::{Minimal, Off};
+    match (provider, effort) {
+        (Provider::Anthropic, Off) => body["thinking"] = json!({ "type": "disabled" }),
+        // This is the lowest setting of the models that can't switch thinking off.
+        (Provider::Anthropic, Minimal) => body["thinking"] = json!({ "type": "between_tools" }),
+        (Provider::Anthropic, _) => {
+            // This object replaces the library's, so it must repeat the format.
+            body["output_config"] = json!({ "effort": effort });
+            if let Some(schema) = format_schema(options) {
+                let schema = sanitize_json_schema(schema, JsonSchemaDialect::AnthropicStructured);
+                body["output_config"]["format"] =
+                    json!({ "type": "json_schema", "schema": schema });
+            }
+        }
+        (Provider::Gemini, _) => {
+            let config = samplers(body, provider);
+            if config.is_null() {
+                *config = generation_config(options);
+            }
+            config["thinkingConfig"] = match effort {
+                Off => json!({ "thinkingBudget": 0 }),
+                level => json!({ "thinkingLevel": level.as_str().to_uppercase() }),
+            };
+        }
+        (Provider::OpenAi | Provider::Ollama, _) => body["reasoning_effort"] = json!(effort),
+    }
+}
+
+fn format_schema(options: &ChatOptions) -> Option<&Value> {
+    match &options.response_format {
+        Some(ChatResponseFormat::JsonSpec(spec)) => Some(&spec.schema),
+        _ => None,
+    }
 }
 
 /// Adds the penalties directly, because the library does not support them. Anthropic has none.
@@ -115,18 +154,13 @@ fn add_penalties(
 /// Gemini's settings as the library writes them. The library replaces its whole object with this one, so this one must
 /// repeat them.
 fn generation_config(options: &ChatOptions) -> Value {
-    let schema = match &options.response_format {
-        Some(ChatResponseFormat::JsonSpec(spec)) => Some(&spec.schema),
-        _ => None,
-    };
     let mut config = json!({
         "temperature": options.temperature,
         "topP": options.top_p,
         "maxOutputTokens": options.max_tokens,
         "stopSequences": Some(&options.stop_sequences).filter(|stop| !stop.is_empty()),
-        "thinkingConfig": options.reasoning_effort.as_ref().map(|_| json!({ "thinkingLevel": "LOW" })),
         "responseMimeType": options.response_format.as_ref().map(|_| "application/json"),
-        "responseJsonSchema": schema,
+        "responseJsonSchema": format_schema(options),
     });
     if let Some(config) = config.as_object_mut() {
         config.retain(|_, value| !value.is_null());
@@ -174,8 +208,8 @@ pub(super) fn addresses(model: &NamedModel) -> (String, String) {
 /// Passes the full URL and none of the library's headers, because the HTTP client holds the key.
 ///
 /// The library picks settings by model name, and its knowledge of names is soon outdated. So it is given a name for
-/// which it passes settings through unchanged ([`ReasoningEffort::Low`] is "low", unset stays unset). The real name
-/// bypasses it, in the URL or through [`chat_options`] in the body.
+/// which it passes settings through unchanged. The real name bypasses it, in the URL or through [`chat_options`] in the
+/// body.
 pub(super) fn target(model: &NamedModel, url: String) -> ServiceTarget {
     let (kind, name) = match model.provider() {
         Provider::Gemini => (AdapterKind::Gemini, "gemini-3"),

@@ -19,6 +19,7 @@ mod answer;
 mod anthropic;
 mod fault;
 mod gemini;
+mod limits;
 mod ollama;
 mod openai;
 mod server;
@@ -26,6 +27,7 @@ mod tools;
 mod wire;
 
 pub use fault::{Fault, Script};
+pub use limits::RunningOut;
 pub use server::FakeProvider;
 pub use wire::RecordedRequest;
 

@@ -64,7 +64,7 @@ fn part(said: &FakeReply, text: &str, done: bool) -> Value {
     if done {
         part["done_reason"] = json!(if said.out_of_tokens { "length" } else { "stop" });
         part["prompt_eval_count"] = json!(said.tokens_in);
-        part["eval_count"] = json!(said.tokens_out);
+        part["eval_count"] = json!(said.tokens_out + said.thought);
     }
     part
 }

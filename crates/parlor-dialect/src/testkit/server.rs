@@ -22,6 +22,7 @@ use tokio::task::JoinHandle;
 
 use super::answer::{answer, failed, gemini_models, models, ollama_models, with_status};
 use super::fault::{Fault, Script};
+use super::limits::{RunningOut, observe_limit};
 use super::wire::{FakeReply, RecordedRequest, Wire};
 use super::{anthropic::Anthropic, gemini::Gemini, ollama::Ollama, openai::OpenAi};
 use crate::llm::{ModelSpec, Provider, ProviderKey, ProviderKeys};
@@ -48,6 +49,7 @@ struct Shared {
     call: Mutex<CallTools>,
     judge: Mutex<Judge>,
     thoughts: AtomicUsize,
+    running_out: Mutex<Option<RunningOut>>,
     gemini: Mutex<Vec<String>>,
     documents: Mutex<Vec<(String, Value)>>,
     script: Mutex<Script>,
@@ -74,6 +76,7 @@ impl FakeProvider {
             call: Mutex::new(Arc::new(|_| Vec::new())),
             judge: Mutex::new(Arc::new(|_| None)),
             thoughts: AtomicUsize::new(0),
+            running_out: Mutex::default(),
             gemini: Mutex::default(),
             documents: Mutex::default(),
             script: Mutex::default(),
@@ -162,6 +165,11 @@ impl FakeProvider {
     /// From now on, each reply reports this many reasoning tokens.
     pub fn think(&self, tokens: usize) {
         self.shared.thoughts.store(tokens, Ordering::SeqCst);
+    }
+
+    /// From now on, a reply and its reasoning end at the request's token limit. A word counts as one token.
+    pub fn observe_limits(&self, running_out: RunningOut) {
+        *self.shared.running_out.lock() = Some(running_out);
     }
 
     /// The models that Gemini's API lists from now on.
@@ -353,6 +361,8 @@ async fn serve(
     let call = Arc::clone(&shared.call.lock());
     said.calls = call(&asked);
     said.thought = shared.thoughts.load(Ordering::SeqCst);
+    let running_out = *shared.running_out.lock();
+    let fault = fault.or_else(|| observe_limit(&asked, &mut said, running_out?));
     let response = answer(wire, &asked, said, fault.as_ref());
     // The request counts as running until the last byte is sent.
     response.map(|body| {

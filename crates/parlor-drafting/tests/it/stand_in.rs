@@ -148,6 +148,7 @@ impl Model for StandIn {
             calls: Vec::new(),
             embeddings: Vec::new(),
             is_cut: kind == Reply::CutOff,
+            next_room: None,
             tokens,
             spent: tokens,
             version: None,

@@ -47,7 +47,8 @@ pub struct Llm {
     /// characters. In talks with people it is the server's setting, or else 8192 unless a card needs more.
     #[schemars(with = "u32", range(min = 1_024, max = 1_000_000))]
     pub context_tokens_max: Option<u32>,
-    /// The maximum number of tokens in a reply, including a model's reasoning. Default: the server's setting, or 1024.
+    /// The maximum number of tokens in a reply. A model whose reasoning uses them up gets separate room for it. Default:
+    /// the server's setting, or 1024.
     #[schemars(with = "u32", range(min = 16, max = 65_536))]
     pub reply_tokens_max: Option<u32>,
     /// How freely the model chooses its words: 0 takes the likeliest one. Default, as for top_p and the two penalties:

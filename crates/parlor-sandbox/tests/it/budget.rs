@@ -6,7 +6,8 @@ use chrono::{DateTime, TimeDelta, Utc};
 use futures::future::join_all;
 use parlor_dialect::llm::UsageMeter;
 use parlor_dialect::llm::model::{
-    CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink,
+    CallKind, CallRank, Completion, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
+    ReplySink,
 };
 use parlor_model::world::Llm;
 use parlor_model::{Clock, ManualClock, TokenCount, World};
@@ -26,6 +27,8 @@ const NAME: &str = "openai:stub";
 struct Provider {
     requests: AtomicU64,
     calls: AtomicU64,
+    /// The room for reasoning of the latest call.
+    room: AtomicU64,
     fails_each: u64,
     hangs: bool,
 }
@@ -52,6 +55,8 @@ impl Model for Provider {
         _: Option<&mut dyn ReplySink>,
     ) -> Result<Completion, ModelError> {
         let number = self.calls.fetch_add(1, Ordering::SeqCst) + 1;
+        self.room
+            .store(request.room.tokens.into(), Ordering::SeqCst);
         if self.hangs {
             self.requests.fetch_add(1, Ordering::SeqCst);
             std::future::pending::<()>().await;
@@ -69,6 +74,7 @@ impl Model for Provider {
             calls: Vec::new(),
             text: "So.".to_owned(),
             is_cut: false,
+            next_room: None,
             version: None,
             sent: None,
             tokens: TokenCount::new(20, 5),
@@ -321,12 +327,14 @@ async fn lines_summaries_and_embeddings_each_have_their_own_share() {
     });
     let model = meter.metered(Arc::new(Provider::default()), &world(Some(30), None));
 
-    for (wants_embeddings, is_summary, allowed) in
-        [(true, false, 20), (false, true, 2), (false, false, 20)]
-    {
+    for (wants_embeddings, kind, allowed) in [
+        (true, CallKind::Answer, 20),
+        (false, CallKind::Summary, 2),
+        (false, CallKind::Answer, 20),
+    ] {
         let request = ModelRequest {
             wants_embeddings,
-            is_summary,
+            kind,
             ..request()
         };
         let mut answered = 0;
@@ -339,4 +347,28 @@ async fn lines_summaries_and_embeddings_each_have_their_own_share() {
     // The calls that the server's budget refused have cost the world nothing.
     meter.close().await;
     assert_eq!(spent(&store, &world(None, None), &clock).await.calls, 20);
+}
+
+#[tokio::test]
+async fn a_budget_pays_for_the_room_for_reasoning_and_takes_away_only_what_is_not_needed() {
+    let dir = tempfile::tempdir().unwrap();
+    let clock = morning();
+    let store = open(&dir.path().join("parlor.db"), &clock).await;
+    let provider = Arc::new(Provider::default());
+    let model = meter(&store, &clock).metered(provider.clone(), &world(None, Some(1_000)));
+
+    // The call that is refused doesn't keep out the smaller one after it.
+    for (tokens, needed, admitted) in [
+        (2_000, 1_000, None),
+        (800, 0, Some(800)),
+        (2_000, 300, Some(300)),
+    ] {
+        let request = ModelRequest {
+            room: ReasoningRoom { tokens, needed },
+            ..request()
+        };
+        let result = model.complete(&request, None).await;
+        let room = result.map(|_| provider.room.load(Ordering::SeqCst));
+        assert_eq!(room.ok(), admitted, "{tokens}, {needed}");
+    }
 }

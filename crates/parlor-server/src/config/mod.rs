@@ -125,8 +125,8 @@ pub struct Settings {
     /// Further parameters that go to the provider as they are, such as `{ min_p = 0.05 }`. In a variable, write them as a
     /// JSON object. Experiments don't use them.
     pub llm_parameters: Option<serde_json::Map<String, serde_json::Value>>,
-    /// The maximum number of tokens in a reply, including reasoning: 16 to 65,536. If it is not set
-    /// anywhere, it is 1,024.
+    /// The maximum number of tokens in a reply: 16 to 65,536. If it is not set anywhere, it is 1,024. A model whose
+    /// reasoning uses them up gets separate room for it.
     pub llm_reply_tokens_max: Option<u32>,
     /// The maximum number of tokens in a prompt: 1,024 to 1,000,000. If it is not set, a talk with people gets 8,192, or
     /// as many as its character's card needs. A smaller size that the provider reports still applies.

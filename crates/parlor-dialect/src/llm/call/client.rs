@@ -5,7 +5,8 @@ use super::written_calls::{WrittenCalls, has_readable_arguments};
 use super::{Call, LineWanted, ReplyReader, unfenced};
 use crate::llm::clean::without_reasoning;
 use crate::llm::model::{
-    Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud, TurnRole,
+    CallKind, Completion, Model, ModelError, ModelFault, ModelRequest, ReplySink, ThinksAloud,
+    TurnRole,
 };
 use crate::llm::prompt::PromptLimits;
 use crate::llm::prompt::chat::ChatLayout;
@@ -45,8 +46,8 @@ impl Call<'_> {
             stop: self.stops(client),
             has_firm_limit,
             is_long: true,
-            is_from_client: true,
-            reasoning_effort: client.reasoning_effort.clone(),
+            kind: CallKind::ClientAnswer,
+            client_effort: client.reasoning_effort.clone(),
             seed: client.seed,
             ..prompt(limits)
         };
@@ -171,6 +172,10 @@ impl ReplyReader for CallingReader<'_> {
         Ok(answer(text, &reply))
     }
 
+    fn start_over(&mut self) -> bool {
+        self.line.start_over()
+    }
+
     fn salvage(&mut self) -> Option<Utterance> {
         self.line.salvage()
     }
@@ -260,6 +265,10 @@ impl ReplyReader for JsonReplyReader<'_> {
         }
         self.asks_again = true;
         Err("gave no JSON".to_owned())
+    }
+
+    fn start_over(&mut self) -> bool {
+        !self.is_seen
     }
 }
 

@@ -57,15 +57,17 @@ impl<'a> SpeechReader<'a> {
     /// Discards the reply, so that the model is asked again with this hint. Returns false, and does nothing, if it has
     /// already been asked again or part of the reply has been shown.
     pub(super) fn send_back(&mut self, hint: &str) -> bool {
-        let is_shown = self
-            .draft
-            .as_ref()
-            .is_some_and(|draft| draft.seen().is_some());
-        if is_shown || self.hint.is_some() {
+        if self.is_shown() || self.hint.is_some() {
             return false;
         }
         self.hint = Some(hint.to_owned());
         true
+    }
+
+    fn is_shown(&self) -> bool {
+        self.draft
+            .as_ref()
+            .is_some_and(|draft| draft.seen().is_some())
     }
 
     /// Returns the sink for the reply in progress.
@@ -133,6 +135,18 @@ impl ReplyReader for SpeechReader<'_> {
             "gave no new line of {} in {REPLIES_MAX} replies",
             speaker.slug
         ))
+    }
+
+    /// In a session, the finished answer replaces the pieces that were shown. It is not streamed a second time.
+    fn start_over(&mut self) -> bool {
+        if self.is_shown() {
+            let chat = self.wanted.prompt.chat.as_ref();
+            if !chat.is_some_and(|chat| chat.in_session) {
+                return false;
+            }
+            self.wanted.watcher = None;
+        }
+        true
     }
 
     /// Returns a repeated line, or the part of a failed reply that a person has already seen. A session keeps that

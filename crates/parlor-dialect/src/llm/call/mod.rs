@@ -5,6 +5,7 @@
 //! prompt ──▶ fit ──▶ model ──▶ read ──▶ answer
 //!             ▲        │         │
 //!             ├────────┘         │      too long: retry with a shorter prompt; rate limit: wait, if patient
+//!             │                  │      out of tokens: retry with more room for reasoning
 //!             └──────────────────┘      unusable: retry once, saying what was wrong
 //! ```
 //!
@@ -25,8 +26,8 @@ pub(super) use line::LineWanted;
 pub(super) use talk_size::TalkSize;
 
 use super::model::{
-    CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReplySink,
-    SentSettings,
+    CallRank, Completion, FittingSize, Model, ModelError, ModelFault, ModelRequest, ReasoningRoom,
+    ReplySink, SentSettings,
 };
 use super::prompt::PromptLimits;
 use parlor_model::{Sampling, TokenCount};
@@ -38,6 +39,8 @@ use uuid::Uuid;
 const REPLIES_MAX: u32 = 2;
 /// How many times a prompt may be shortened. Several steps are needed if the provider does not state its limit.
 const SHORTENINGS_MAX: u32 = 8;
+/// How many times a model that has run out of tokens is asked again with more room.
+const ENLARGEMENTS_MAX: u32 = 3;
 /// How many times a patient caller waits for a rate limit to pass.
 const WAITS_MAX: u32 = 10;
 /// The length of one wait if the provider does not specify it.
@@ -53,6 +56,7 @@ pub struct Call<'a> {
     limits: PromptLimits,
     talk_size: Option<TalkSize<'a>>,
     sampling: Sampling,
+    fixed_room: Option<ReasoningRoom>,
     patient_until: Option<&'a CancellationToken>,
 }
 
@@ -68,6 +72,8 @@ pub struct ModelAnswer<T> {
     pub version: Option<String>,
     /// See [`Completion::sent`].
     pub sent: Option<SentSettings>,
+    /// See [`Completion::next_room`].
+    pub next_room: Option<ReasoningRoom>,
 }
 
 /// Converts a reply to a value.
@@ -83,18 +89,40 @@ trait ReplyReader: Send {
     /// The error says what the model did, as in "gave no line".
     fn read(&mut self, reply: &Completion) -> Result<Self::Value, String>;
 
+    /// Discards the reply in progress, so that the model can be asked again. Returns false if somebody has seen a part of
+    /// it that can't be replaced.
+    fn start_over(&mut self) -> bool {
+        true
+    }
+
     /// Returns whatever is still usable after the call has failed.
     fn salvage(&mut self) -> Option<Self::Value> {
         None
     }
 }
 
-/// Counts the retries of a call, by reason.
+/// What a call has cost so far, and its retries by reason.
 #[derive(Default)]
-struct Repetitions {
+struct CallProgress {
+    requests: u32,
+    spent: TokenCount,
     replies: u32,
     shortenings: u32,
+    enlargements: u32,
     waits: u32,
+}
+
+impl CallProgress {
+    fn answer<T>(&self, value: T, reply: Option<Completion>) -> ModelAnswer<T> {
+        ModelAnswer {
+            value,
+            requests: self.requests,
+            spent: self.spent,
+            sent: reply.as_ref().and_then(|reply| reply.sent),
+            next_room: reply.as_ref().and_then(|reply| reply.next_room),
+            version: reply.and_then(|reply| reply.version),
+        }
+    }
 }
 
 impl<'a> Call<'a> {
@@ -107,6 +135,7 @@ impl<'a> Call<'a> {
             limits: PromptLimits::default(),
             talk_size: None,
             sampling: Sampling::default(),
+            fixed_room: None,
             patient_until: None,
         }
     }
@@ -133,6 +162,13 @@ impl<'a> Call<'a> {
     #[must_use]
     pub fn with_sampling(mut self, sampling: Sampling) -> Self {
         self.sampling = sampling;
+        self
+    }
+
+    /// Sets the room for reasoning, for a caller that has caps of its own. A model that runs out of it is not asked again.
+    #[must_use]
+    pub fn with_room(mut self, room: ReasoningRoom) -> Self {
+        self.fixed_room = Some(room);
         self
     }
 
@@ -170,11 +206,19 @@ impl<'a> Call<'a> {
             limits.context_tokens_max = limits.context_tokens_max.min(fitting.prompt);
             limits.reply_tokens_max = limits.reply_tokens_max.min(fitting.reply);
         }
+
+        let request = prompt(&limits);
+        let room = match self.fixed_room {
+            Some(room) => room,
+            None if request.has_firm_limit => ReasoningRoom::default(),
+            None => self.model.habits().rooms.of(request.kind),
+        };
         ModelRequest {
             payer: self.payer,
             rank: self.rank,
             sampling: self.sampling,
-            ..prompt(&limits)
+            room,
+            ..request
         }
     }
 
@@ -184,59 +228,64 @@ impl<'a> Call<'a> {
         mut reader: R,
     ) -> Result<ModelAnswer<R::Value>, ModelError> {
         let mut request = self.request(&prompt, None).await;
-        let mut requests = 0;
-        let mut spent = TokenCount::default();
-        let mut repetitions = Repetitions::default();
+        let mut progress = CallProgress::default();
+        // A reply that ran out of tokens is better than none, if the next try fails.
+        let mut cut_off = None;
 
         let mut error = loop {
             let mut corrected = request.clone();
             reader.correct(&mut corrected);
-            let sink = reader.begin(self.model);
-            let error = match self.model.complete(&corrected, sink).await {
+            let result = self
+                .model
+                .complete(&corrected, reader.begin(self.model))
+                .await;
+
+            let (requests, spent, next_room) = match &result {
+                Ok(reply) => (reply.attempts, reply.spent, reply.next_room),
+                Err(error) => (
+                    error.requests,
+                    error.spent,
+                    error.next_room.as_deref().copied(),
+                ),
+            };
+            progress.requests += requests;
+            progress.spent += spent;
+
+            let may_enlarge = self.fixed_room.is_none() && progress.enlargements < ENLARGEMENTS_MAX;
+            if let Some(room) = next_room.filter(|_| may_enlarge && reader.start_over()) {
+                progress.enlargements += 1;
+                request.room = room;
+                cut_off = result.ok().inspect(|_| self.model.discarded()).or(cut_off);
+                continue;
+            }
+
+            match result {
                 Ok(reply) => {
-                    requests += reply.attempts;
-                    spent += reply.spent;
-                    repetitions.replies += 1;
-                    let read = reader.read(&reply).inspect_err(|_| self.model.discarded());
-                    let version = reply.version;
-                    match read {
-                        Ok(value) => {
-                            return Ok(ModelAnswer {
-                                value,
-                                requests,
-                                spent,
-                                version,
-                                sent: reply.sent,
-                            });
-                        }
-                        Err(_) if repetitions.replies < REPLIES_MAX => continue,
+                    progress.replies += 1;
+                    match reader.read(&reply).inspect_err(|_| self.model.discarded()) {
+                        Ok(value) => return Ok(progress.answer(value, Some(reply))),
+                        Err(_) if progress.replies < REPLIES_MAX => {}
                         Err(what) => break self.nonsense(&what),
                     }
                 }
-                Err(error) => error,
-            };
-
-            requests += error.requests;
-            spent += error.spent;
-            match self
-                .retry_request(&error, &request, &prompt, &mut repetitions)
-                .await
-            {
-                Some(next) => request = next,
-                None => break error,
+                Err(error) => match self
+                    .retry_request(&error, &request, &prompt, &mut progress)
+                    .await
+                {
+                    Some(next) => request = next,
+                    None => break error,
+                },
             }
         };
 
-        error.spent = spent;
-        let salvaged = reader.salvage();
+        error.spent = progress.spent;
+        let salvaged = reader.salvage().or_else(|| {
+            let reply = cut_off?;
+            reader.begin(self.model);
+            reader.read(&reply).ok()
+        });
         salvaged
-            .map(|value| ModelAnswer {
-                value,
-                requests,
-                spent,
-                version: None,
-                sent: None,
-            })
+            .map(|value| progress.answer(value, None))
             .ok_or(error)
     }
 
@@ -246,18 +295,18 @@ impl<'a> Call<'a> {
         error: &ModelError,
         failed: &ModelRequest,
         prompt: &(impl Fn(&PromptLimits) -> ModelRequest + Sync),
-        repetitions: &mut Repetitions,
+        progress: &mut CallProgress,
     ) -> Option<ModelRequest> {
         match error.kind {
-            ModelFault::TooLong if repetitions.shortenings < SHORTENINGS_MAX => {
-                repetitions.shortenings += 1;
+            ModelFault::TooLong if progress.shortenings < SHORTENINGS_MAX => {
+                progress.shortenings += 1;
                 let size =
                     |request: &ModelRequest| request.tokens() + request.tokens_out_max as usize;
                 let next = self.request(prompt, error.fitting.as_deref()).await;
                 (size(&next) < size(failed)).then_some(next)
             }
-            ModelFault::RateLimited if repetitions.waits < WAITS_MAX => {
-                repetitions.waits += 1;
+            ModelFault::RateLimited if progress.waits < WAITS_MAX => {
+                progress.waits += 1;
                 let wait = error.retry_after.unwrap_or(WAIT).min(WAIT_MAX);
                 let stopped = tokio::time::timeout(wait, self.patient_until?.cancelled()).await;
                 stopped.is_err().then(|| failed.clone())

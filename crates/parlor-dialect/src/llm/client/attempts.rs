@@ -230,6 +230,7 @@ impl<'a> ModelCall<'a> {
             calls: reply.calls,
             embeddings: reply.embeddings,
             is_cut: reply.is_cut,
+            next_room: reply.next_room,
             version: reply.version,
             sent: reply.sent,
             attempts: self.requests,

@@ -257,6 +257,17 @@ impl ProviderError {
         OUT_OF_MEMORY.iter().any(|phrase| text.contains(phrase))
     }
 
+    /// OpenAI may answer 400 instead of ending a reply with the reason `length`.
+    pub(super) fn has_run_out(&self) -> bool {
+        self.text.contains("output limit was reached")
+    }
+
+    /// Local servers answer 500 if a chat template rejects an effort, or if they can't make a grammar of a schema.
+    pub(super) fn blames_effort_or_schema(&self) -> bool {
+        let text = self.text.to_lowercase().replace('_', " ");
+        text.contains("reasoning effort") || text.contains("json schema")
+    }
+
     pub(super) fn refuses_tools_with_reasoning(&self) -> bool {
         ["tools", "reasoning_effort"]
             .iter()

@@ -19,6 +19,12 @@ pub(in crate::llm) async fn ignores_temperature(
     is_recent_gemini(model.model()) || entry.lacks_parameter("temperature", model, http).await
 }
 
+/// True if the name of a model, with its provider in front, is enough to tell that it ignores the temperature.
+pub fn is_known_to_ignore_temperature(name: &str) -> bool {
+    name.split_once(':')
+        .is_some_and(|(_, model)| is_recent_gemini(model))
+}
+
 fn is_recent_gemini(name: &str) -> bool {
     let name = name.rsplit('/').next().unwrap_or(name).to_lowercase();
     let Some((version, kind)) = gemini_version(&name) else {

@@ -1,6 +1,6 @@
 //! Why a call to a language model failed.
 
-use super::SentSettings;
+use super::{ReasoningRoom, SentSettings};
 use parlor_model::TokenCount;
 use parlor_ports::PortError;
 use serde::{Deserialize, Serialize};
@@ -117,6 +117,8 @@ pub struct ModelError {
     pub fitting: Option<Box<FittingSize>>,
     /// The settings of the last request, if one went to a provider.
     pub sent: Option<Box<SentSettings>>,
+    /// Set if the model ran out of tokens before it said anything, and a second try with this room may succeed.
+    pub next_room: Option<Box<ReasoningRoom>>,
 }
 
 /// Limits for one call, in tokens.
@@ -139,6 +141,7 @@ impl ModelError {
             is_payers_budget: false,
             fitting: None,
             sent: None,
+            next_room: None,
         }
     }
 

@@ -3,7 +3,7 @@
 use super::chat::ChatLayout;
 use super::data::{self, SpeakerNames};
 use super::{HEARD_TOKENS_MIN, PromptLimits};
-use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
+use crate::llm::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::{Prompt, PromptLine};
 
@@ -78,7 +78,7 @@ impl<'a> StoryRequest<'a> {
             system: TASK.to_owned(),
             turns: vec![PromptTurn::new(TurnRole::User, asked)],
             tokens_out_max: self.reply_tokens,
-            is_summary: true,
+            kind: CallKind::Summary,
             is_long: true,
             ..ModelRequest::default()
         }

@@ -2,7 +2,7 @@
 
 use super::data::{self, SpeakerNames};
 use super::{NOTES_TOKENS, PromptLimits};
-use crate::llm::model::{ModelRequest, PromptTurn, TurnRole};
+use crate::llm::model::{CallKind, ModelRequest, PromptTurn, TurnRole};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::nameless::NAMELESS;
 use parlor_model::{Prompt, PromptLine};
@@ -72,7 +72,7 @@ pub(in crate::llm) fn summary_request(
         ),
         turns: vec![PromptTurn::new(TurnRole::User, asked)],
         tokens_out_max: limits.reply_tokens_max,
-        is_summary: true,
+        kind: CallKind::Summary,
         ..ModelRequest::default()
     }
 }

@@ -1,11 +1,12 @@
 //! Remembers what a provider has refused, separately for each profile of request.
 //!
 //! An error rarely says whether it is about a setting, its value, or a combination of two settings. So a refusal
-//! applies only to requests with exactly the same profile, and one client or character can't affect the others.
+//! applies only to requests with exactly the same profile, and one kind of call, client or character can't affect the
+//! others.
 
 use super::RequestSetting;
-use crate::llm::model::ModelRequest;
-use parlor_model::Sampling;
+use crate::llm::model::{CallKind, ModelRequest};
+use parlor_model::{ReasoningEffort, Sampling};
 use std::collections::{BTreeSet, VecDeque};
 
 /// Beyond this many profiles the oldest are forgotten, which costs each of them one more refused request.
@@ -13,22 +14,22 @@ const PROFILES_MAX: usize = 256;
 
 #[derive(Debug, PartialEq)]
 struct RequestProfile {
-    is_from_client: bool,
+    kind: CallKind,
     has_tools: bool,
     sampling: Sampling,
     stop: Vec<String>,
-    reasoning_effort: Option<String>,
+    client_effort: Option<String>,
     seed: Option<i64>,
 }
 
 impl RequestProfile {
     fn of(request: &ModelRequest) -> Self {
         Self {
-            is_from_client: request.is_from_client,
+            kind: request.kind,
             has_tools: !request.form.tools.is_empty(),
             sampling: request.sampling,
             stop: request.stop.clone(),
-            reasoning_effort: request.reasoning_effort.clone(),
+            client_effort: request.client_effort.clone(),
             seed: request.seed,
         }
     }
@@ -40,6 +41,16 @@ pub(super) struct RefusedParts {
     pub(super) reply_tokens_min: u32,
     pub(super) reply_tokens_max: Option<u32>,
     pub(super) is_reasoning_refused: bool,
+    pub(super) has_retried_room: bool,
+}
+
+impl RefusedParts {
+    /// The effort that `request` can't be sent without: the caller's, or none at all for a model that takes its tools
+    /// only then.
+    pub(super) fn required_effort(&self, request: &ModelRequest) -> Option<ReasoningEffort> {
+        let for_tools = self.is_reasoning_refused.then_some(ReasoningEffort::Off);
+        request.fixed_effort.or(for_tools)
+    }
 }
 
 #[derive(Debug, Default)]
@@ -74,7 +85,10 @@ impl RefusalsByProfile {
 
     /// The settings that were refused in any request of Parlor's own.
     pub(super) fn own(&self) -> BTreeSet<RequestSetting> {
-        let own = self.0.iter().filter(|(profile, _)| !profile.is_from_client);
+        let own = self
+            .0
+            .iter()
+            .filter(|(profile, _)| profile.kind != CallKind::ClientAnswer);
         own.flat_map(|(_, refused)| &refused.settings)
             .copied()
             .collect()

@@ -53,7 +53,7 @@ pub(super) fn reclassify(mut failure: RequestFailure, request: &ModelRequest) ->
     let has_uses = request.turns.iter().any(|turn| !turn.uses.is_empty());
     let said = match &failure.clue {
         Some(Clue::Complaint(complaint)) => Some(complaint),
-        Some(Clue::ToolsOrReasoning) => None,
+        Some(Clue::ToolsOrReasoning | Clue::RanOut) => None,
         _ => failure.error.provider_said.as_ref(),
     };
     if (has_uses || !request.form.is_plain())

@@ -1,19 +1,21 @@
 //! Sends one request to the provider and reads its reply.
 
+mod judging;
+
 use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures::StreamExt;
-use genai::chat::{ChatStreamEvent, StopReason};
+use genai::chat::ChatStreamEvent;
 use reqwest::header::CONTENT_TYPE;
 
 use super::Transport;
+use super::answer_limit::AnswerLimit;
 use super::incoming::IncomingReply;
 use super::plan::RequestPlan;
 use super::timeout::StreamTimeout;
 use super::tokens_reported::TokensReported;
-use crate::llm::clean::is_all_thought;
 use crate::llm::fault::{
     Clue, ErrorContext, FELL_SILENT, NOT_JSON, RequestFailure, TOO_SLOW, UNREADABLE,
 };
@@ -21,7 +23,7 @@ use crate::llm::model::{ModelFault, ReplySink};
 use crate::llm::queue::CallSlot;
 use crate::llm::settings::RequestSetting;
 use crate::llm::spec::Provider;
-use crate::llm::{ollama, tools, wire};
+use crate::llm::{ollama, wire};
 
 const BROKE_OFF: &str = "sent an incomplete reply";
 /// An upper bound on the average size of a token in any text.
@@ -49,6 +51,8 @@ pub(super) struct ModelAttempt<'a> {
     /// The time that the call had left at the start.
     left: Duration,
     timeout: StreamTimeout<'a>,
+    /// Set for an answer that has room for reasoning.
+    answer_limit: Option<AnswerLimit>,
     pub(super) incoming: IncomingReply,
 }
 
@@ -60,7 +64,14 @@ impl<'a> ModelAttempt<'a> {
         slot: &'a CallSlot<'a>,
         left: Duration,
     ) -> Self {
+        let is_limited_here = plan.request.kind.is_answer() && plan.room_tokens() > 0;
         Self {
+            answer_limit: is_limited_here.then(|| {
+                AnswerLimit::new(
+                    plan.request.tokens_out_max,
+                    transport.begins_with_thoughts(),
+                )
+            }),
             transport,
             plan,
             errors,
@@ -81,7 +92,12 @@ impl<'a> ModelAttempt<'a> {
         }
     }
 
-    /// Reads the reply into `incoming`, and returns whether it is truncated.
+    /// Where the answer ends in the text of `incoming`, if the model has gone on past its limit.
+    pub(super) fn answer_end(&self) -> Option<usize> {
+        self.answer_limit.as_ref()?.end()
+    }
+
+    /// Reads the reply into `incoming`, and returns whether the provider has truncated it.
     pub(super) async fn run(
         &mut self,
         sink: Option<&mut dyn ReplySink>,
@@ -99,10 +115,12 @@ impl<'a> ModelAttempt<'a> {
             None => self.ask().await,
         };
 
-        let is_cut = self.judge(ending)?;
+        // Whatever happens after the answer has reached its limit no longer matters.
+        let is_cut = self.answer_end().is_none() && self.judge(ending)?;
         if let Some(sink) = whole_to {
+            let text = &self.incoming.text;
             // The reply is already complete, so a request to stop changes nothing.
-            let _ = sink.take(&self.incoming.text);
+            let _ = sink.take(&text[..self.answer_end().unwrap_or(text.len())]);
         }
         Ok(is_cut)
     }
@@ -140,6 +158,9 @@ impl<'a> ModelAttempt<'a> {
         let thought = response.reasoning_content.as_deref();
         self.incoming.add_thought(thought.unwrap_or_default());
         self.incoming.text = response.into_texts().concat();
+        if let Some(limit) = &mut self.answer_limit {
+            limit.admit(&self.incoming.text, 0);
+        }
         Ok(ReplyEnd::Complete)
     }
 
@@ -307,6 +328,7 @@ impl<'a> ModelAttempt<'a> {
             return ControlFlow::Continue(());
         }
         self.timeout.begin();
+        let start = self.incoming.text.len();
         self.incoming.text.push_str(piece);
 
         // A model may think before its first words. After that, pieces should arrive quickly, unless a call may
@@ -318,6 +340,13 @@ impl<'a> ModelAttempt<'a> {
         } else {
             options.idle
         });
+
+        let piece = match &mut self.answer_limit {
+            Some(limit) if limit.is_overdue() => return ControlFlow::Break(()),
+            Some(limit) => limit.admit(&self.incoming.text, start),
+            None => piece,
+        };
+        let sink = sink.filter(|_| !piece.is_empty());
         sink.map_or(ControlFlow::Continue(()), |sink| sink.take(piece))
     }
 
@@ -371,78 +400,6 @@ impl<'a> ModelAttempt<'a> {
             return Err(self.failure(ModelFault::Garbage, what));
         }
         Ok(())
-    }
-
-    /// Checks that the reply is usable, and returns whether it is truncated. What the provider has reported takes
-    /// precedence over the library's interpretation.
-    fn judge(&self, ending: Result<ReplyEnd, RequestFailure>) -> Result<bool, RequestFailure> {
-        let mut watch = self.incoming.watch.lock();
-        let has_events = watch.has_events();
-        let facts = watch.facts();
-        if let Some(error) = &facts.error {
-            return Err(self.errors.in_place_of_reply(error));
-        }
-        if let Some(reason) = &facts.filter {
-            return Err(self.errors.filtered(reason));
-        }
-
-        match ending? {
-            ReplyEnd::Enough => return Ok(false),
-            ReplyEnd::Closed if !has_events => {
-                let error = self.errors.error(ModelFault::Garbage, BROKE_OFF);
-                return Err(RequestFailure::processed(error).with(Clue::CannotStream));
-            }
-            ReplyEnd::Closed if facts.stop.is_none() => {
-                return Err(self.failure(ModelFault::Garbage, BROKE_OFF));
-            }
-            ReplyEnd::Closed | ReplyEnd::Complete => {}
-        }
-
-        if let Some(reason) = facts.unfinished() {
-            if facts.is_invalid() || !self.can_be_continued() {
-                return Err(self.errors.unfinished(reason));
-            }
-            return self.check_size(0).map(|()| true);
-        }
-
-        let is_cut = facts.stop.as_ref().is_some_and(StopReason::is_max_tokens);
-        let request = &self.plan.request;
-        let text = &self.incoming.text;
-        let has_run_out = is_cut
-            && !request.has_firm_limit
-            && is_all_thought(text, self.transport.begins_with_thoughts());
-        if !has_run_out && tools::lacks_required_call(&request.form, &self.incoming.calls.lock()) {
-            let what = "did not call the tool that was required";
-            return Err(self.failure(ModelFault::BadRequest, what));
-        }
-
-        let has_calls = self.incoming.calls.lock().calls().next().is_some();
-        if has_calls || is_cut && request.has_firm_limit {
-            return self.check_size(0).map(|()| is_cut);
-        }
-
-        if has_run_out {
-            let what = "used up its tokens before it said anything; raise reply_tokens_max";
-            return Err(self.failure(ModelFault::Garbage, what).with(Clue::RanOut));
-        }
-        if text.trim().is_empty() {
-            return Err(self.failure(ModelFault::Garbage, "sent an empty reply"));
-        }
-        self.check_size(0).map(|()| is_cut)
-    }
-
-    /// True if the reply is of use although it is unfinished: it is speech, which can be marked as truncated.
-    fn can_be_continued(&self) -> bool {
-        let request = &self.plan.request;
-        let text = &self.incoming.text;
-        let must_be_whole = request.schema.is_some()
-            || request.form.json.is_some()
-            || request.form.must_call()
-            || request.is_summary
-            || self.incoming.calls.lock().calls().next().is_some();
-        !must_be_whole
-            && !text.trim().is_empty()
-            && !is_all_thought(text, self.transport.begins_with_thoughts())
     }
 
     /// A failure after the model has read the prompt.

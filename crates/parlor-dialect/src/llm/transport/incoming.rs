@@ -18,6 +18,8 @@ pub(super) struct IncomingReply {
     pub(super) version: Option<String>,
     /// The estimated tokens of reasoning that arrived separately from the text.
     thought_tokens: u64,
+    /// The limit that the model has reached, if the provider has said so in an error, which has no counts.
+    used_up: u64,
     /// The size of all that is not text.
     other_bytes: usize,
     /// Shared with the client library, which passes each event to it.
@@ -36,6 +38,15 @@ impl IncomingReply {
     pub(super) fn add_thought(&mut self, thought: &str) {
         self.thought_tokens += estimate(thought) as u64;
         self.add_other(thought.len());
+    }
+
+    pub(super) fn used_up(&mut self, tokens: u32) {
+        self.used_up = tokens.into();
+    }
+
+    /// True if the reply was not read to its end, where the provider reports its tokens.
+    pub(super) fn is_unfinished(&self) -> bool {
+        self.used_up == 0 && self.watch.lock().facts().stop.is_none()
     }
 
     pub(super) fn add_other(&mut self, bytes: usize) {
@@ -61,7 +72,7 @@ impl IncomingReply {
         let mut watch = self.watch.lock();
         let facts = watch.facts();
         let mut tokens = facts.tokens.count();
-        if tokens.total() == 0 && self.bytes() == 0 {
+        if tokens.total() == 0 && self.bytes() == 0 && self.used_up == 0 {
             return None;
         }
 
@@ -73,6 +84,10 @@ impl IncomingReply {
         // A count from the middle of a stream may be behind.
         if tokens.written == 0 || facts.stop.is_none() {
             tokens.written = tokens.written.max(said + self.thought_tokens);
+        }
+        if tokens.written < self.used_up {
+            tokens.written = self.used_up;
+            tokens.reasoning = self.used_up.saturating_sub(said);
         }
         if tokens.reasoning == 0 {
             tokens.reasoning = self.thought_tokens.min(tokens.written.saturating_sub(said));

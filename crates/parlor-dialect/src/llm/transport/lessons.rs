@@ -1,45 +1,78 @@
 //! Learns about the model from the outcome of an attempt, and decides what that means for the next attempt.
 
+use std::borrow::Cow;
 use std::time::Duration;
 
 use chrono::{DateTime, Utc};
+use parlor_model::ReasoningEffort;
 
+use super::answer_limit::usual_tokens;
 use super::plan::RequestPlan;
 use super::{AttemptError, NextAttempt, Reply, Transport};
 use crate::llm::clean::{Thoughts, thoughts_of, without_reasoning};
 use crate::llm::fault::{Clue, RequestFailure};
-use crate::llm::model::{FittingSize, ModelError, ModelFault};
+use crate::llm::model::{CallKind, FittingSize, ModelError, ModelFault, ReasoningRoom};
 use crate::llm::prompt_size::{AcceptedSize, RefusedRequest, StatedSize, reply_room};
-use crate::llm::settings::RequestSetting;
+use crate::llm::settings::{
+    AcceptedSettings, ReasoningLessons, ReasoningOutlook, ReplySizes, RequestSetting,
+};
 use crate::llm::tokens::{call_tokens, estimate, use_tokens};
 
-/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
-const THOUGHT_TOKENS_MANY: u64 = 200;
+/// A provider may count this many tokens for the frame of a reply, which are no sign of reasoning.
+const REPLY_FRAME_TOKENS: u64 = 8;
 
 impl Transport {
-    pub(super) fn learn_from_reply(&self, plan: &RequestPlan<'_>, reply: &Reply, took: Duration) {
+    /// Learns from a reply, and adds to it what follows: the room for a second try, and the reasoning that an unfinished
+    /// reply is presumed to have cost.
+    pub(super) fn learn_from_reply(
+        &self,
+        plan: &RequestPlan<'_>,
+        reply: &mut Reply,
+        is_unfinished: bool,
+        took: Duration,
+    ) {
+        let request = &plan.request;
         let thoughts = thoughts_of(&reply.text);
-        let answer_tokens = match thoughts {
-            Thoughts::None => estimate(&reply.text),
-            _ => estimate(&without_reasoning(&reply.text)),
-        };
-        let answer_tokens = answer_tokens + call_tokens(&reply.calls);
-        let hidden_tokens = reply.tokens.written.saturating_sub(answer_tokens as u64);
-        let has_reasoned = thoughts != Thoughts::None || reply.tokens.reasoning > 0;
-        let is_much = hidden_tokens.max(reply.tokens.reasoning) > THOUGHT_TOKENS_MANY;
-        let is_slow =
-            has_reasoned && took > self.options.timeout && hidden_tokens > answer_tokens as u64;
+        let sizes = sizes_of(plan, reply, thoughts, is_unfinished);
 
         let mut learned = self.learned.lock();
         learned.settings.wrote(thoughts);
-        learned.settings.answered(&plan.settings);
+        learned.settings.answered(request.kind, &plan.settings);
         learned.size.accepted(plan.prompt_tokens);
         learned.window.accepted(plan.window);
-        if (is_much || is_slow) && learned.settings.reasons_at_length() {
-            let model = &self.name;
+
+        let lessons = learned.settings.reasoning(request.kind);
+        if sizes.reasoned.is_none() {
+            let presumed = u64::from(lessons.presumed_tokens(sizes));
+            reply.tokens.written += presumed;
+            reply.tokens.reasoning += presumed;
+        }
+
+        let before = lessons.outlook();
+        lessons.replied(sizes);
+        if took > self.options.timeout && sizes.reasoned > Some(sizes.spoken) {
+            lessons.was_slow();
+        }
+        let is_json = request.schema.is_some();
+        if reply.is_cut && !request.has_firm_limit && lessons.has_run_out(sizes, is_json) {
+            reply.next_room = second_room(plan, &mut learned.settings, sizes);
+        }
+        self.log_change(
+            request.kind,
+            learned.settings.reasoning(request.kind),
+            before,
+        );
+    }
+
+    fn log_change(&self, kind: CallKind, lessons: &ReasoningLessons, before: ReasoningOutlook) {
+        let now = lessons.outlook();
+        if now != before {
             tracing::info!(
-                model,
-                "the model reasons at length; it is asked for less reasoning from now on"
+                model = self.name,
+                call.kind = ?kind,
+                room_tokens = now.room_tokens,
+                reasons_at_length = now.reasons_at_length,
+                "calls of this kind are adapted to how much the model reasons; other kinds stay as they are"
             );
         }
     }
@@ -66,7 +99,7 @@ impl Transport {
             Some(Clue::TooLong(stated)) => self.refused_size(plan, stated, &mut error, now),
             Some(Clue::OutOfMemory) => self.ran_out_of_memory(plan, &error, now),
             Some(Clue::StillReasoning) => self.reasoned_too_long(plan),
-            Some(Clue::RanOut) => self.ran_out_of_tokens(plan),
+            Some(Clue::RanOut) => self.ran_out_of_tokens(plan, &mut error),
             Some(Clue::CannotStream) => self.sent_no_stream(),
             Some(Clue::ToolsOrReasoning) => self.refused_tools_with_reasoning(plan),
             None if is_slow && self.options.local_timeout.is_some() => NextAttempt::Never,
@@ -88,7 +121,9 @@ impl Transport {
         let provider = self.model.provider();
         let settings = &mut self.learned.lock().settings;
         let said = error.provider_said.as_deref().unwrap_or_default();
-        if let Some(tokens) = settings.refuse_length(&plan.request, complaint, said) {
+        if let Some(tokens) =
+            settings.refuse_length(&plan.request, plan.reply_tokens(), complaint, said)
+        {
             tracing::info!(
                 model = self.name,
                 reply_tokens_max = tokens,
@@ -112,7 +147,8 @@ impl Transport {
     }
 
     fn refused_tools_with_reasoning(&self, plan: &RequestPlan<'_>) -> NextAttempt {
-        if plan.has(RequestSetting::NoEffort) || plan.request.form.tools.is_empty() {
+        let has_asked_for_none = plan.has(RequestSetting::Effort(ReasoningEffort::Off));
+        if has_asked_for_none || plan.request.form.tools.is_empty() {
             return NextAttempt::Never;
         }
         self.learned.lock().settings.forgo_reasoning(&plan.request);
@@ -152,7 +188,7 @@ impl Transport {
             reply_sent: plan.reply_tokens(),
         };
 
-        if plan.request.is_from_client {
+        if plan.request.kind == CallKind::ClientAnswer {
             error.fitting = Some(Box::new(fitting_alone(&refused, stated, now)));
             return NextAttempt::Never;
         }
@@ -211,23 +247,73 @@ impl Transport {
         if plan.waits_for_reasoning {
             return NextAttempt::Never;
         }
-        self.learned.lock().settings.reasons_at_length();
+        let kind = plan.request.kind;
+        self.learned.lock().settings.reasoning(kind).was_slow();
         tracing::warn!(
             model = self.name,
-            "the model's reasoning outlasts llm_timeout; it is asked for less reasoning from now on, and is \
-             waited for while it reasons"
+            call.kind = ?kind,
+            "the model's reasoning outlasts llm_timeout; calls of this kind ask for less reasoning from now on, \
+             and wait while it reasons"
         );
         NextAttempt::Immediately
     }
 
-    fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>) -> NextAttempt {
+    /// A try with more room is a new call, because the budgets have to admit it.
+    fn ran_out_of_tokens(&self, plan: &RequestPlan<'_>, error: &mut ModelError) -> NextAttempt {
+        let kind = plan.request.kind;
+        let sizes = ReplySizes {
+            limit: plan.request.tokens_out_max,
+            room: plan.room_tokens(),
+            spoken: 0,
+            reasoned: Some(plan.reply_tokens()),
+        };
+
         let settings = &mut self.learned.lock().settings;
-        let had_room = plan.is_cramped || plan.has(RequestSetting::Room);
-        if !had_room && settings.give_room(&plan.request) {
-            return NextAttempt::Immediately;
-        }
-        settings.reasons_at_length();
+        settings.answered(kind, &plan.settings);
+        let before = settings.reasoning(kind).outlook();
+        error.next_room = second_room(plan, settings, sizes).map(Box::new);
+        self.log_change(kind, settings.reasoning(kind), before);
         NextAttempt::Never
+    }
+}
+
+/// Records that a reply has run out of tokens, and returns the room for a second try if that can have more.
+fn second_room(
+    plan: &RequestPlan<'_>,
+    settings: &mut AcceptedSettings,
+    sizes: ReplySizes,
+) -> Option<ReasoningRoom> {
+    let room = settings.reasoning(plan.request.kind).ran_out(sizes)?;
+    (!plan.is_cramped && settings.allow_room(&plan.request)).then_some(room)
+}
+
+/// Divides a reply's tokens into speech and reasoning. Not every provider reports reasoning apart.
+fn sizes_of(
+    plan: &RequestPlan<'_>,
+    reply: &Reply,
+    thoughts: Thoughts,
+    is_unfinished: bool,
+) -> ReplySizes {
+    let speech = match thoughts {
+        Thoughts::None => Cow::Borrowed(reply.text.as_str()),
+        _ => Cow::Owned(without_reasoning(&reply.text)),
+    };
+    let calls = call_tokens(&reply.calls);
+    let explained = (estimate(&speech) + calls) as u64;
+    let hidden = reply.tokens.written.saturating_sub(explained);
+    // The count of an unfinished reply may be ahead of the text that was read.
+    let is_reasoning = thoughts != Thoughts::None || !is_unfinished && hidden > REPLY_FRAME_TOKENS;
+    let reasoned = reply
+        .tokens
+        .reasoning
+        .max(if is_reasoning { hidden } else { 0 });
+
+    let bounded = |tokens: u64| u32::try_from(tokens).unwrap_or(u32::MAX);
+    ReplySizes {
+        limit: plan.request.tokens_out_max,
+        room: plan.room_tokens(),
+        spoken: bounded((usual_tokens(&speech) + calls) as u64),
+        reasoned: (reasoned > 0 || !is_unfinished).then(|| bounded(reasoned)),
     }
 }
 

@@ -3,7 +3,8 @@
 use std::borrow::Cow;
 
 use crate::llm::model::{ModelRequest, PromptTurn, SentSettings, TurnRole};
-use crate::llm::settings::{RequestSetting, reply_tokens};
+use crate::llm::prompt_size::reply_room;
+use crate::llm::settings::{RequestSetting, effort_in, reply_tokens};
 use crate::llm::spec::Provider;
 
 pub(super) struct RequestPlan<'a> {
@@ -11,7 +12,7 @@ pub(super) struct RequestPlan<'a> {
     pub(super) settings: Vec<RequestSetting>,
     /// An estimate.
     pub(super) prompt_tokens: usize,
-    /// The reply limit was lowered to the room that the context leaves, which is less than was wanted.
+    /// The model gets fewer tokens than were wanted, so it would be of no use to ask for more.
     pub(super) is_cramped: bool,
     /// The model can't be asked to reason any less, so it may use the whole time of the call.
     pub(super) waits_for_reasoning: bool,
@@ -39,21 +40,36 @@ impl<'a> RequestPlan<'a> {
         reply_tokens(&self.request, &self.settings)
     }
 
+    /// The part of [`Self::reply_tokens`] that is room for reasoning.
+    pub(super) fn room_tokens(&self) -> u32 {
+        self.reply_tokens() - self.request.tokens_out_max
+    }
+
     pub(super) fn sent_to(&self, provider: Provider) -> SentSettings {
         let temperature = provider.temperature_for(self.request.sampling.temperature);
         SentSettings {
             temperature: temperature.filter(|_| self.has(RequestSetting::Temperature)),
+            effort: effort_in(&self.settings),
             tokens_out_max: self.reply_tokens(),
             has_schema: self.has(RequestSetting::Schema),
         }
     }
 
+    /// Lowers the limit that is sent. The room for reasoning gives way first.
     pub(super) fn limit_reply(&mut self, tokens: u32) {
         if tokens < self.reply_tokens() {
-            self.settings.retain(|kept| *kept != RequestSetting::Room);
-            self.request.to_mut().tokens_out_max = tokens;
+            let request = self.request.to_mut();
+            request.tokens_out_max = request.tokens_out_max.min(tokens);
+            request.room.tokens = tokens - request.tokens_out_max;
             self.is_cramped = true;
         }
+    }
+
+    /// Lowers the limit that is sent to what a context of this size leaves after the prompt.
+    pub(super) fn fit_into(&mut self, context: u32) {
+        let with_room = reply_room(context, self.prompt_tokens, self.reply_tokens());
+        let without = reply_room(context, self.prompt_tokens, self.request.tokens_out_max);
+        self.limit_reply(with_room.max(without));
     }
 
     /// For a model without a system role.

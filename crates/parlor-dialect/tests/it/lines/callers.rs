@@ -6,8 +6,8 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use parlor_dialect::llm::call::Call;
 use parlor_dialect::llm::model::{
-    Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, PromptTurn, ReplySink,
-    TurnRole,
+    CallKind, Completion, Model, ModelError, ModelFault, ModelHabits, ModelRequest, PromptTurn,
+    ReplySink, TurnRole,
 };
 use parlor_dialect::llm::{ClientOptions, Clients, Models, Provider};
 use parlor_dialect::registry;
@@ -241,6 +241,7 @@ impl Asking {
         let request = ModelRequest {
             system: "You are Ross.".to_owned(),
             turns: vec![PromptTurn::new(TurnRole::User, "What now?")],
+            kind: CallKind::Study,
             tokens_out_max: 100,
             ..ModelRequest::default()
         };
@@ -324,8 +325,8 @@ async fn a_prompt_that_cannot_be_shortened_is_not_sent_again() {
             .provider
             .fail_where(|_| Some(refusal(413, "Request too large for this model")));
         assert_eq!(asking.ask().await, None, "{caller:?}");
-        // The long reply that companions want may be what is too much, so they ask for a shorter one.
-        let requests = 1 + u64::from(caller == Companions);
+        // A long reply, or the room for reasoning, may be what is too much, so those callers ask for fewer tokens.
+        let requests = 1 + u64::from(caller != Travel);
         assert_eq!(asking.provider.count(), requests, "{caller:?}");
     }
 }
@@ -357,7 +358,9 @@ async fn a_model_without_a_system_role_gets_the_text_in_the_first_turn() {
 async fn a_model_that_reasons_past_the_timeout_is_asked_for_less() {
     let thought = json!({ "choices": [{ "index": 0, "delta": { "reasoning_content": "Hm. " } }] });
     let endless = Fault::Streams(vec![thought; 1_000], Duration::from_millis(50));
-    let answers = CALLERS.map(async |caller| {
+    // An experiment keeps its effort.
+    let callers = CALLERS.into_iter().filter(|caller| *caller != Experiment);
+    let answers = callers.map(async |caller| {
         let timeout = Duration::from_secs(3);
         let asking = Asking::within(
             timeout,
@@ -430,14 +433,13 @@ async fn filtered_and_exhausted_attempts_are_charged_to_the_payer() {
             asking.provider.think(THOUGHT as usize);
             asking.provider.fail_next([Some(fault.clone())]);
             asking.ask().await;
-            let call = asking.last_call();
-            assert_eq!(call.payer, Some(PAYER), "{caller:?}");
-            assert_eq!(
-                call.spent.reasoning,
-                attempts * THOUGHT,
-                "{caller:?}, {fault:?}"
-            );
-            assert!(call.spent.read > 0, "{caller:?}, {fault:?}");
+            let calls = asking.metered.lock();
+            assert_eq!(calls.len(), attempts, "{caller:?}, {fault:?}");
+            for call in calls.iter() {
+                assert_eq!(call.payer, Some(PAYER), "{caller:?}");
+                assert_eq!(call.spent.reasoning, THOUGHT, "{caller:?}, {fault:?}");
+                assert!(call.spent.read > 0, "{caller:?}, {fault:?}");
+            }
         }
     }
 }
@@ -478,9 +480,9 @@ async fn character_settings_override_the_worlds_which_override_the_servers() {
         asking.is_answered().await;
         let body = asking.last_body();
         let (temperature, tokens) = match caller {
-            Summary => (0.5, 300),
-            Travel => (0.5, 400),
-            Companions => (0.5, 3_000),
+            Summary => (0.5, 300 + CallKind::Summary.first_room().tokens),
+            Travel => (0.5, 400 + CallKind::Decision.first_room().tokens),
+            Companions => (0.5, 3_000 + CallKind::Decision.first_room().tokens),
             _ => (1.0, 50),
         };
         let names = [

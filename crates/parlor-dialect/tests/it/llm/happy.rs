@@ -2,7 +2,8 @@
 
 use parlor_dialect::llm::Provider;
 use parlor_dialect::llm::model::{OPENING, Schema, TurnRole};
-use parlor_dialect::testkit::FakeProvider;
+use parlor_dialect::testkit::{FakeProvider, Fault};
+use parlor_model::ReasoningEffort;
 use serde_json::json;
 
 use super::support::{ask, client, client_of, options, request, turn, watch};
@@ -111,7 +112,7 @@ async fn a_models_name_is_sent_as_it_is() {
 }
 
 #[tokio::test]
-async fn a_schema_reaches_every_provider_that_has_a_place_for_it() {
+async fn a_schema_reaches_every_provider() {
     let provider = FakeProvider::start().await;
     let schema = json!({
         "type": "object", "additionalProperties": false,
@@ -128,11 +129,35 @@ async fn a_schema_reaches_every_provider_that_has_a_place_for_it() {
         model.complete(&asked, None).await.unwrap();
 
         let got = provider.requests().pop().unwrap().schema.unwrap();
-        if of == Provider::Ollama {
-            assert!(got.is_null(), "JSON is asked for");
-        } else {
-            assert_eq!(got["properties"], schema["properties"], "{of}");
-        }
+        assert_eq!(got["properties"], schema["properties"], "{of}");
+    }
+}
+
+#[tokio::test]
+async fn a_provider_that_refuses_bounds_gets_the_schema_without_them() {
+    let provider = FakeProvider::start().await;
+    provider.fail_where(|asked| {
+        let message =
+            "output_config.format.schema: For 'integer' type, property 'minimum' is not supported";
+        let has_bounds = asked.body.to_string().contains("minimum");
+        has_bounds.then(|| Fault::Says(400, json!({"error": {"message": message}})))
+    });
+    let mut asked = request("Ross: How much?");
+    asked.fixed_effort = Some(ReasoningEffort::Low);
+    asked.schema = Some(Schema {
+        name: "answer".to_owned(),
+        schema: json!({"type": "object", "properties": {"n": {"type": "integer", "minimum": 1, "maximum": 3}}}),
+    });
+
+    // Anthropic is known to refuse them. A gateway doesn't say whose model it serves.
+    for (of, requests) in [(Provider::Anthropic, 1), (Provider::OpenAi, 3)] {
+        let model = client(&provider, of, &options());
+
+        model.complete(&asked, None).await.unwrap();
+
+        let got = provider.requests().pop().unwrap().schema.unwrap();
+        assert_eq!(got["properties"]["n"]["enum"], json!([1, 2, 3]), "{of}");
+        assert_eq!(provider.count(), requests, "{of}");
     }
 }
 

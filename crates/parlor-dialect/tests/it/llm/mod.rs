@@ -7,6 +7,7 @@ mod limits;
 mod listed;
 mod meaning;
 mod metrics;
+mod reasoning;
 mod refusals;
 mod rounds;
 mod secrets;

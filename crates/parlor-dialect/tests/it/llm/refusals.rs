@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use parlor_dialect::llm::model::{ModelFault, ModelRequest, ReplySink, TurnRole};
+use parlor_dialect::llm::model::{CallKind, ModelFault, ModelRequest, ReplySink, TurnRole};
 use parlor_dialect::llm::{BreakerOptions, ClientOptions, Provider};
 use parlor_dialect::testkit::{FakeProvider, Fault, RecordedRequest};
 use serde_json::{Value, json};
@@ -256,7 +256,7 @@ async fn a_clients_long_prompt_does_not_shorten_other_prompts() {
     limit_to_6000(&provider, false);
     let model = client(&provider, Provider::OpenAi, &options());
     let asked = ModelRequest {
-        is_from_client: true,
+        kind: CallKind::ClientAnswer,
         ..of_size(7_000)
     };
 

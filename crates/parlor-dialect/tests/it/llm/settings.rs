@@ -183,40 +183,6 @@ async fn a_model_that_thinks_much_is_told_to_think_little_unless_it_refuses() {
 }
 
 #[tokio::test]
-async fn a_model_that_spends_all_its_tokens_on_reasoning_gets_more() {
-    let provider = FakeProvider::start().await;
-    for (of, limit) in [
-        (Provider::OpenAi, "/max_tokens"),
-        (Provider::Gemini, "/generationConfig/maxOutputTokens"),
-        (Provider::Anthropic, "/max_tokens"),
-        (Provider::Ollama, "/options/num_predict"),
-    ] {
-        provider.fail_where(move |asked| {
-            let tokens = asked.body.pointer(limit).and_then(Value::as_u64);
-            (tokens < Some(4_000)).then_some(Fault::OutOfTokens)
-        });
-        let model = client(&provider, of, &options());
-        let before = provider.count();
-
-        let first = watch(&*model).await.0;
-        let second = ask(&*model).await;
-
-        assert_eq!(first.unwrap().attempts, 2, "{of}: both are paid");
-        assert_eq!(second.unwrap().attempts, 1, "{of}: it is remembered");
-        assert_eq!(provider.count(), before + 3);
-    }
-    provider.fail_where(|_| Some(Fault::OutOfTokens));
-    let thorough = ClientOptions {
-        attempts_max: 3,
-        ..options()
-    };
-    let before = provider.count();
-    let error = ask(&*client(&provider, Provider::Gemini, &thorough)).await;
-    assert_eq!(error.unwrap_err().kind, ModelFault::Garbage);
-    assert_eq!(provider.count(), before + 2, "once more, and no oftener");
-}
-
-#[tokio::test]
 async fn a_server_that_does_not_stream_is_asked_for_whole_replies() {
     let provider = FakeProvider::start().await;
     let patient = ClientOptions {

@@ -12,16 +12,15 @@ async fn a_reply_that_is_filtered_or_exhausted_costs_what_was_reported() {
     let provider = FakeProvider::start().await;
     provider.think(700);
     for of in [Provider::OpenAi, Provider::Gemini, Provider::Anthropic] {
-        // An exhausted model is asked once more.
-        for (fault, requests) in [(Fault::Refused, 1), (Fault::OutOfTokens, 2)] {
+        for fault in [Fault::Refused, Fault::OutOfTokens] {
             provider.fail_where(move |_| Some(fault.clone()));
             let whole = ask(&*client(&provider, of, &options())).await;
             let streamed = watch(&*client(&provider, of, &options())).await.0;
 
             for error in [whole.unwrap_err(), streamed.unwrap_err()] {
                 let expected = TokenCount {
-                    reasoning: 700 * requests,
-                    ..TokenCount::new(6 * requests, 705 * requests)
+                    reasoning: 700,
+                    ..TokenCount::new(6, 705)
                 };
                 assert_eq!(error.spent, expected, "{of}: {error}");
             }

@@ -1,7 +1,9 @@
 //! The reasons that providers give for the end of a reply.
 
 use parlor_dialect::llm::Provider;
-use parlor_dialect::llm::model::{Completion, ModelError, ModelFault, ModelRequest, Schema};
+use parlor_dialect::llm::model::{
+    CallKind, Completion, ModelError, ModelFault, ModelRequest, Schema,
+};
 use parlor_dialect::testkit::{FakeProvider, Fault};
 use serde_json::{Value, json};
 
@@ -78,7 +80,7 @@ async fn a_stream_that_ends_for_an_unknown_reason_is_truncated() {
 #[tokio::test]
 async fn an_unfinished_reply_is_discarded_where_only_a_whole_one_is_of_use() {
     let summary = ModelRequest {
-        is_summary: true,
+        kind: CallKind::Summary,
         ..request("Hi")
     };
     let structured = ModelRequest {

@@ -4,7 +4,7 @@ use super::choice::ActionChoice;
 use super::with_calls;
 use crate::llm::call::{Call, LineWanted, unfenced};
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::model::{ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
+use crate::llm::model::{CallKind, ModelError, ModelRequest, PromptTurn, Schema, TurnRole};
 use crate::llm::prompt::PromptLimits;
 use parking_lot::Mutex;
 use parlor_model::Utterance;
@@ -49,6 +49,7 @@ impl Call<'_> {
             request
                 .turns
                 .push(PromptTurn::new(TurnRole::User, question.clone()));
+            request.kind = CallKind::Decision;
             request.schema = Some(Schema {
                 name: "actions".to_owned(),
                 schema: schema.clone(),

@@ -1,0 +1,211 @@
+//! What the replies to one kind of call have shown about a model's reasoning, and the effort and room that follow from
+//! that.
+
+use super::RequestSetting;
+use crate::llm::model::{CallKind, ReasoningRoom};
+use crate::llm::spec::Provider;
+use parlor_model::ReasoningEffort;
+use std::collections::BTreeSet;
+
+/// A model that uses more reasoning tokens than this in one reply is told to think less: a line needs few.
+const THOUGHT_TOKENS_MANY: u32 = 200;
+/// After running out, a model gets this many times the tokens that it had.
+const ROOM_GROWTH: u32 = 4;
+const GROWN_ROOM_TOKENS_MIN: u32 = 1_024;
+/// Reasoning may take 1/n of a reply's own limit before it counts as crowding the reply out.
+const TOLERATED_SHARE: u32 = 3;
+/// A reply that exceeds its own limit by this many tokens is rambling.
+const RAMBLING_TOKENS: u32 = 256;
+
+/// The tokens of one reply, and what it was allowed.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::llm) struct ReplySizes {
+    pub(in crate::llm) limit: u32,
+    pub(in crate::llm) room: u32,
+    pub(in crate::llm) spoken: u32,
+    /// `None` if the reply was ended before the provider could report it.
+    pub(in crate::llm) reasoned: Option<u32>,
+}
+
+impl ReplySizes {
+    fn is_crowded(self) -> bool {
+        self.reasoned > Some(self.room.saturating_add(self.limit / TOLERATED_SHARE))
+    }
+}
+
+/// The lessons that change later requests, for the log.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::llm) struct ReasoningOutlook {
+    pub(in crate::llm) room_tokens: u32,
+    pub(in crate::llm) reasons_at_length: bool,
+}
+
+#[derive(Debug)]
+pub(in crate::llm) struct ReasoningLessons {
+    kind: CallKind,
+    room: ReasoningRoom,
+    /// The reasoning tokens of the latest reply that had a count of them.
+    latest: Option<u32>,
+    has_reasoned: bool,
+    reasons_at_length: bool,
+    /// It has used its room to go on talking, and has never reasoned.
+    rambles: bool,
+    /// The settings that a successful request has used.
+    pub(super) proven: BTreeSet<RequestSetting>,
+}
+
+impl ReasoningLessons {
+    pub(super) fn new(kind: CallKind) -> Self {
+        Self {
+            kind,
+            room: kind.first_room(),
+            latest: None,
+            has_reasoned: false,
+            reasons_at_length: false,
+            rambles: false,
+            proven: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn room(&self) -> ReasoningRoom {
+        self.room
+    }
+
+    pub(in crate::llm) fn outlook(&self) -> ReasoningOutlook {
+        ReasoningOutlook {
+            room_tokens: self.room.tokens,
+            reasons_at_length: self.reasons_at_length,
+        }
+    }
+
+    /// The efforts to ask for, of which the first that the model accepts is used. If there is none, the effort is left
+    /// to the provider. That is the choice for an answer at first, since many models reason less by default than at
+    /// their low effort.
+    pub(super) fn efforts(&self, provider: Provider) -> &'static [ReasoningEffort] {
+        use ReasoningEffort::{Low, Minimal, Off};
+        let is_lowered = self.reasons_at_length && self.kind != CallKind::Study;
+        match provider {
+            // Ollama's models think for minutes unless told not to. Those that reason all the same take only a level.
+            Provider::Ollama if is_lowered => &[Low, Off],
+            Provider::Ollama => &[Off],
+            // Current models take a level, and only older ones can be given a budget of zero.
+            Provider::Gemini if self.kind.wants_least_effort() => &[Minimal, Low, Off],
+            _ if self.kind.wants_least_effort() => &[Off, Minimal, Low],
+            _ if is_lowered => &[Low],
+            _ => &[],
+        }
+    }
+
+    /// True if the model can't be asked to reason any less, so it is waited for while it reasons.
+    pub(in crate::llm) fn is_waited_for(&self) -> bool {
+        self.reasons_at_length || self.kind == CallKind::Study
+    }
+
+    /// Records that the model's reasoning takes too long.
+    pub(in crate::llm) fn was_slow(&mut self) {
+        self.reasons_at_length = true;
+    }
+
+    /// The reasoning tokens to charge for a reply that was ended before the provider could report them.
+    pub(in crate::llm) fn presumed_tokens(&self, sizes: ReplySizes) -> u32 {
+        let unmeasured = if self.has_reasoned { sizes.room } else { 0 };
+        let presumed = self.latest.unwrap_or(unmeasured);
+        presumed.min(sizes.room.saturating_add(sizes.limit))
+    }
+
+    /// Learns from a reply that has text or calls.
+    pub(in crate::llm) fn replied(&mut self, sizes: ReplySizes) {
+        if let Some(reasoned) = sizes.reasoned {
+            self.latest = Some(reasoned);
+            self.has_reasoned |= reasoned > 0;
+            self.reasons_at_length |= reasoned > THOUGHT_TOKENS_MANY;
+            if sizes.is_crowded() {
+                self.grow(sizes);
+            }
+            self.room.needed = reasoned.min(self.room.tokens);
+        }
+
+        if !self.has_reasoned && sizes.spoken > sizes.limit.saturating_add(RAMBLING_TOKENS) {
+            self.rambles = true;
+            self.room = ReasoningRoom::default();
+        }
+    }
+
+    /// True if a reply that was cut off has run out of tokens, rather than reached its own limit. JSON is useless unless
+    /// it is complete, so it needs no sign of reasoning.
+    pub(in crate::llm) fn has_run_out(&self, sizes: ReplySizes, is_json: bool) -> bool {
+        sizes.is_crowded() || is_json && !self.rambles
+    }
+
+    /// Records that the model ran out of tokens. Returns the room for a second try, if there can be more than it had.
+    pub(in crate::llm) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningRoom> {
+        let had = sizes.limit.saturating_add(sizes.room);
+        self.latest = None;
+        self.has_reasoned |= sizes.reasoned != Some(0);
+        self.reasons_at_length |= sizes.reasoned > Some(THOUGHT_TOKENS_MANY);
+        self.grow(sizes);
+        self.room.needed = had.min(self.room.tokens);
+
+        let second = ReasoningRoom {
+            tokens: self.room.tokens,
+            needed: had.saturating_mul(2).min(self.room.tokens),
+        };
+        (second.tokens > sizes.room).then_some(second)
+    }
+
+    fn grow(&mut self, sizes: ReplySizes) {
+        let had = sizes.room.max(sizes.limit);
+        let grown = had.saturating_mul(ROOM_GROWTH);
+        let grown = grown.clamp(GROWN_ROOM_TOKENS_MIN, self.kind.room_tokens_max());
+        self.room.tokens = self.room.tokens.max(grown);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn reply(limit: u32, room: u32, spoken: u32, reasoned: u32) -> ReplySizes {
+        ReplySizes {
+            limit,
+            room,
+            spoken,
+            reasoned: Some(reasoned),
+        }
+    }
+
+    #[test]
+    fn each_try_has_more_room_than_the_last_however_a_budget_reduces_it() {
+        for kind in CallKind::ALL {
+            for limit in [16, 150, 1_024, 65_536] {
+                let mut lessons = ReasoningLessons::new(kind);
+                let mut room = lessons.room().reduced_to(0).tokens;
+                while let Some(next) = lessons.ran_out(reply(limit, room, 0, limit + room)) {
+                    assert!(next.reduced_to(0).tokens > room, "{kind:?}, {limit}");
+                    room = next.reduced_to(0).tokens;
+                }
+                assert_eq!(room, kind.room_tokens_max());
+            }
+        }
+    }
+
+    #[test]
+    fn an_answer_gets_room_only_once_reasoning_crowds_it() {
+        let mut lessons = ReasoningLessons::new(CallKind::Answer);
+        lessons.replied(reply(150, 0, 110, 40));
+        assert_eq!(lessons.room().tokens, 0);
+
+        lessons.replied(reply(150, 0, 20, 100));
+        assert_eq!((lessons.room().tokens, lessons.room().needed), (1_024, 100));
+    }
+
+    #[test]
+    fn a_model_that_only_rambles_loses_its_room() {
+        let mut lessons = ReasoningLessons::new(CallKind::Study);
+        let endless = reply(200, 4_096, 4_296, 0);
+        lessons.replied(endless);
+
+        assert!(!lessons.has_run_out(endless, true));
+        assert_eq!(lessons.room(), ReasoningRoom::default());
+    }
+}
