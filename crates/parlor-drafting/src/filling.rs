@@ -8,16 +8,15 @@ use parlor_dialect::llm::call::Call;
 use parlor_dialect::llm::model::{CallRank, Model, ModelError, ModelFault, ModelRequest};
 use parlor_dialect::llm::prompt::PromptLimits;
 use parlor_dialect::llm::tokens::estimate;
-use parlor_model::{Sampling, TokenCount, TokenPrice};
+use parlor_model::{TokenCount, TokenPrice};
 use parlor_ports::world_drafter::DraftCost;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
-/// The most tokens of a call, with its reply.
+/// The most tokens of a call, with its reply but without the room for reasoning.
 pub const CONTEXT_TOKENS_MAX: usize = 2_048;
 /// A part is not asked for a second time if the draft would then take more calls than this.
 const CALLS_MAX: usize = 40;
-const TEMPERATURE: f64 = 0.7;
 /// When the model is asked again, it is told the values of the fields that are no longer than this.
 const LISTED_TOKENS_MAX: usize = 14;
 /// How much of its limit a reply usually takes, in percent.
@@ -115,16 +114,9 @@ impl DraftFiller {
             reply_tokens_max: form.reply_tokens() as u32,
             ..PromptLimits::default()
         };
-        let sampling = Sampling {
-            temperature: Some(TEMPERATURE),
-            ..Sampling::default()
-        };
         // People who are talking on the same server go first.
         let call = Call::new(&*self.model, None).ranked(CallRank::Upkeep);
-        let call = call
-            .within(limits)
-            .with_sampling(sampling)
-            .patient_until(stop);
+        let call = call.within(limits).patient_until(stop);
         let prompt = |limits: &PromptLimits| ModelRequest {
             attempts_max,
             tokens_out_max: limits.reply_tokens_max,
@@ -169,6 +161,8 @@ impl DraftFiller {
 /// The form for the fields that have no value yet, if there are any.
 fn still_open(form: &PartForm, accepted: &FieldValues) -> Option<PartForm> {
     let mut open = form.clone();
+    // A reply that was cut off would be cut off again if the limit shrank with the fields.
+    open.reply_tokens_min = form.reply_tokens();
     open.fields
         .retain(|field| !accepted.contains_key(&field.key));
 

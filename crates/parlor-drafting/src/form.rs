@@ -1,7 +1,7 @@
 //! The request for one part of a draft, and the reading of its reply.
 
 use crate::field::{FieldKind, FormField};
-use parlor_dialect::llm::model::{ModelRequest, PromptTurn, Schema, TurnRole};
+use parlor_dialect::llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
 use parlor_dialect::llm::tokens::{estimate, head};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -24,6 +24,8 @@ pub(crate) struct PartForm {
     pub(crate) fields: Vec<FormField>,
     /// Values that need no asking, such as the names from a story.
     pub(crate) given: FieldValues,
+    /// The limit of an earlier try, which a second one keeps.
+    pub(crate) reply_tokens_min: usize,
 }
 
 impl PartForm {
@@ -34,7 +36,7 @@ impl PartForm {
         } else {
             2 * english
         };
-        (own + KEY_TOKENS * (self.fields.len() + 1)).min(REPLY_TOKENS_MAX)
+        (own + KEY_TOKENS * (self.fields.len() + 1)).clamp(self.reply_tokens_min, REPLY_TOKENS_MAX)
     }
 
     /// The request, whose prompt has at most this many tokens if shortening the background can achieve that.
@@ -62,6 +64,7 @@ impl PartForm {
         ModelRequest {
             system,
             turns: vec![PromptTurn::new(TurnRole::User, text)],
+            kind: CallKind::Draft,
             tokens_out_max: self.reply_tokens() as u32,
             schema: Some(self.schema()),
             ..ModelRequest::default()

@@ -121,6 +121,7 @@ impl FormWriter<'_> {
         }
         PartForm {
             given,
+            reply_tokens_min: 0,
             ..self.form(&self.idea_and_place(), &task, fields)
         }
     }
@@ -273,6 +274,7 @@ impl FormWriter<'_> {
             task: task.to_owned(),
             fields,
             given: FieldValues::new(),
+            reply_tokens_min: 0,
         }
     }
 

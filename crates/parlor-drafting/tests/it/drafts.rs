@@ -347,3 +347,20 @@ async fn a_secret_that_stands_in_a_greeting_too_is_replaced_and_nothing_else_is(
     checked(&session.text().await);
     assert_eq!(session.fallbacks(), ["confession"]);
 }
+
+#[tokio::test]
+async fn a_second_try_keeps_the_limit_of_the_first_and_neither_has_a_temperature() {
+    let mut second_tries = 0;
+    for seed in 0..10 {
+        let mut session = Session::new(&mystery(seed), &[Reply::CutOff]);
+        session.fill_next().await.unwrap();
+
+        let requests = session.model.requests.lock();
+        second_tries += requests.len() - 1;
+        for request in requests.iter() {
+            assert_eq!(request.tokens_out_max, requests[0].tokens_out_max);
+            assert_eq!(request.sampling.temperature, None);
+        }
+    }
+    assert!(second_tries > 0);
+}
