@@ -3,7 +3,7 @@
 
 use crate::file::AccountState;
 use parlor_engine::settings::feed::Reaction;
-use parlor_model::TokenPrice;
+use parlor_model::{ReasoningEffort, TokenPrice};
 use serde::Serialize;
 use std::sync::Arc;
 
@@ -67,6 +67,7 @@ pub struct Thinking {
     /// The model named in the file.
     pub model: Option<String>,
     pub temperature: Option<f64>,
+    pub reasoning_effort: Option<ReasoningEffort>,
     /// Where and when the crowd lives.
     pub setting: String,
     /// Replaces the first sentence of a prompt.

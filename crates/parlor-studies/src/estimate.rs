@@ -22,7 +22,7 @@ const STAND_IN_TEXT: &str = "Some words stand here for a post or a reply, about 
 #[derive(Default)]
 struct CallForecast {
     seen: HashSet<ReplyKey>,
-    /// The spending with replies as long as the stand-in's, and with replies of the maximum length.
+    /// The spending with replies as long as the stand-in's, and with replies that use all of their limit and room.
     likely: ModelSpending,
     most: ModelSpending,
     kept: u64,
@@ -52,7 +52,7 @@ impl StudyRespondents for StandIn {
                     let tokens = TokenCount::new(prompt.tokens_in(), estimate(&text) as u64);
                     forecast.likely += model.spending(tokens);
                     forecast.shortened += prompt.cuts.prompts_shortened as u64;
-                    forecast.most += model.spending_max(&prompt);
+                    forecast.most += model.spending_max(&prompt, model.room().tokens);
                 }
             }
             reply::read(question, &text)
@@ -161,11 +161,13 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     let written_max = grouped(most.tokens.written);
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
-    say(&format!("tokens out  {written}, at most {written_max}"))?;
+    say(&format!(
+        "tokens out  {written} without reasoning, at most {written_max} with it"
+    ))?;
 
     if is_priced {
         say(&format!(
-            "money       {:.4}, at most {:.4} with the longest replies",
+            "money       {:.4}, at most {:.4} with the longest replies and reasoning",
             likely.cost, most.cost
         ))?;
     } else {

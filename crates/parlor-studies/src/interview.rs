@@ -190,7 +190,7 @@ pub(super) async fn run(args: &InterviewArgs, flags: &SettingsArgs) -> anyhow::R
     let plan = Arc::new(plan.clone());
     let seed = study.seed_of(repeat);
 
-    let choice = StudyModels::of(&study, flags, args.caps)?;
+    let choice = StudyModels::of(&study, flags, args.caps).await?;
     choice.check(false)?;
     let mut journal = ReplyJournal::default();
     journal.store_in(&out, false)?;

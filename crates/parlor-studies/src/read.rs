@@ -1,6 +1,6 @@
 //! Reads an experiment's file and the files that it names.
 
-use super::asking::{fit, foreseen_warnings};
+use super::asking::{ForeseenModel, fit, foreseen_warnings};
 use anyhow::Context;
 use parlor_dialect::llm::ModelSpec;
 use parlor_experiments::Study;
@@ -38,7 +38,7 @@ pub fn problems(name: &str) -> anyhow::Result<Vec<FileProblem>> {
             let models = study.plans().map(|plan| {
                 let spec = plan.thinking.model.as_deref().map(str::parse::<ModelSpec>);
                 let name = spec.and_then(|spec| Some(spec.ok()?.named()?.name()));
-                name.unwrap_or_default()
+                ForeseenModel::named(name.unwrap_or_default())
             });
             for warning in foreseen_warnings(&study, models) {
                 eprintln!("{name}: warning: {warning}");

@@ -107,7 +107,7 @@ pub(super) async fn run(args: &ExperimentArgs, flags: &SettingsArgs) -> anyhow::
     }
 
     let study = Arc::new(study);
-    let choice = StudyModels::of(&study, flags, args.caps)?;
+    let choice = StudyModels::of(&study, flags, args.caps).await?;
     for warning in choice.warnings(&study) {
         eprintln!("warning: {warning}");
     }

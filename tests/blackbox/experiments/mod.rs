@@ -2,6 +2,7 @@
 
 mod pages;
 mod participants;
+mod reasoning;
 mod thinking;
 
 use parlor_blackbox::{Ended, command, ended, python_with};

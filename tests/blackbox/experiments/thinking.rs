@@ -17,10 +17,10 @@ use tempfile::TempDir;
 const AT_ONCE: usize = 4;
 
 /// The example's town in a directory, with a model of its own.
-struct ThinkingTown {
+pub(super) struct ThinkingTown {
     dir: TempDir,
-    model: FakeProvider,
-    llm: String,
+    pub(super) model: FakeProvider,
+    pub(super) llm: String,
 }
 
 /// The model's answer, which depends only on the question.
@@ -38,7 +38,7 @@ fn reply(asked: &RecordedRequest) -> String {
 }
 
 impl ThinkingTown {
-    async fn new() -> Self {
+    pub(super) async fn new() -> Self {
         let dir = tempfile::tempdir().unwrap();
         let model = FakeProvider::start().await;
         for file in ["town.toml", "town-people.csv", "town-follows.csv"] {
@@ -71,22 +71,22 @@ impl ThinkingTown {
         .concat()
     }
 
-    async fn run(&self, more: &[&str]) -> Ended {
+    pub(super) async fn run(&self, more: &[&str]) -> Ended {
         parlor(self.dir.path(), &self.args(more)).await
     }
 
-    async fn summary(&self, more: &[&str]) -> Value {
+    pub(super) async fn summary(&self, more: &[&str]) -> Value {
         self.run(more).await.json_lines().remove(0)
     }
 
-    fn change(&self, file: &str, from: &str, to: &str) {
+    pub(super) fn change(&self, file: &str, from: &str, to: &str) {
         let path = self.dir.path().join(file);
         let text = self.text(file);
         assert!(text.contains(from), "{from}");
         fs::write(path, text.replace(from, to)).unwrap();
     }
 
-    fn text(&self, file: &str) -> String {
+    pub(super) fn text(&self, file: &str) -> String {
         fs::read_to_string(self.dir.path().join(file)).unwrap()
     }
 
@@ -109,7 +109,7 @@ impl ThinkingTown {
         self.model.requests().len() - BTreeSet::from_iter(replies.lines().map(question)).len()
     }
 
-    fn manifest(&self, out: &str) -> Value {
+    pub(super) fn manifest(&self, out: &str) -> Value {
         serde_json::from_str(&self.text(&format!("{out}/manifest.json"))).unwrap()
     }
 

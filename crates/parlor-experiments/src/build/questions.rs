@@ -81,6 +81,7 @@ impl Builder<'_> {
             },
             model: table.model,
             temperature: table.temperature,
+            reasoning_effort: table.reasoning_effort,
             setting: table.setting,
             frame: table.frame,
             language: table.language,

@@ -1,7 +1,7 @@
 //! `[thinking]`, `[participants]` and `[[survey]]`: who is asked, and what.
 
 use super::{ACCOUNTS_MAX, NAME};
-use parlor_model::TokenPrice;
+use parlor_model::{ReasoningEffort, TokenPrice};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +24,10 @@ pub(crate) struct ThinkingTable {
     /// How freely it chooses its words. Default: that of its provider.
     #[schemars(with = "f64", range(min = 0.0, max = 2.0))]
     pub(crate) temperature: Option<f64>,
+    /// How much it reasons before each reply. The run stops if the model refuses this level. Default: that of its
+    /// provider, or "none" with Ollama.
+    #[schemars(with = "ReasoningEffort")]
+    pub(crate) reasoning_effort: Option<ReasoningEffort>,
     /// What every prompt says of the place and time in which the crowd lives.
     #[schemars(length(max = 400))]
     pub(crate) setting: String,

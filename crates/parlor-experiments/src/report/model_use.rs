@@ -8,6 +8,8 @@ use parlor_model::text::grouped;
 use serde::{Deserialize, Serialize};
 
 const TEMPERATURE: &str = "thinking.temperature";
+/// What a reply's origin says of an effort that was left to the provider.
+pub const DEFAULT_EFFORT: &str = "default";
 
 /// Records which model gave a reply, with what settings and when. Results from older versions record less.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -20,7 +22,12 @@ pub struct ReplyOrigin {
     pub date: Option<String>,
     /// As it was sent; `None` for the provider's default.
     pub temperature: Option<f64>,
-    /// The limit of the reply, as it was sent.
+    /// The model is known to ignore the temperature that it was sent.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub temperature_ignored: bool,
+    /// The level that was sent, or [`DEFAULT_EFFORT`].
+    pub reasoning_effort: Option<String>,
+    /// The limit of the reply with its reasoning, as it was sent.
     pub tokens_out_max: Option<u32>,
     /// Whether the provider was given the reply's schema to enforce.
     pub schema_sent: Option<bool>,
@@ -65,7 +72,7 @@ impl ConditionModelUse {
     /// Returns a warning for each way in which the model got something other than what the file describes.
     pub fn warnings(study: &Study, uses: &[Self]) -> Vec<String> {
         let mut warnings = Vec::from_iter(changed_temperatures(study, uses).iter().map(|change| {
-            format!("{change}: write a temperature that this model takes, or use another model")
+            format!("{change}: remove it, write one that this model takes, or use another model")
         }));
         warnings.extend(idle_sweep(study, uses));
         warnings.extend(cuts_in_words(study, uses).map(|cuts| {
@@ -87,12 +94,21 @@ impl ConditionModelUse {
 
 fn temperature_in_words(origin: &ReplyOrigin) -> String {
     match origin.temperature {
-        Some(temperature) => format!("temperature {temperature}"),
-        None => "the provider's default temperature".to_owned(),
+        Some(temperature) if !origin.temperature_ignored => format!("temperature {temperature}"),
+        _ => "the provider's default temperature".to_owned(),
     }
 }
 
-/// A clause for each temperature of the file that a model did not get.
+/// Says which effort of reasoning a reply was asked for.
+pub fn effort_in_words(origin: &ReplyOrigin) -> String {
+    match origin.reasoning_effort.as_deref() {
+        Some(DEFAULT_EFFORT) => "the provider's default reasoning effort".to_owned(),
+        Some(level) => format!("reasoning effort {level}"),
+        None => "reasoning effort not recorded".to_owned(),
+    }
+}
+
+/// A clause for each temperature of the file that a model did not get, or ignores.
 pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) -> IndexSet<String> {
     let mut changes = IndexSet::new();
     for (plan, used) in study.plans().zip(uses) {
@@ -100,9 +116,14 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
             continue;
         };
         let origins = used.origins.iter();
-        for origin in origins.filter(|one| one.temperature != Some(wanted)) {
+        for origin in
+            origins.filter(|one| one.temperature != Some(wanted) || one.temperature_ignored)
+        {
             let model = &origin.model;
             changes.insert(match origin.temperature {
+                _ if origin.temperature_ignored => {
+                    format!("the file's temperature has no effect, because {model} ignores it")
+                }
                 Some(sent) => {
                     format!("the file's temperature of {wanted} is sent to {model} as {sent}")
                 }
@@ -115,7 +136,7 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
     changes
 }
 
-/// A clause about conditions that differ only in a temperature, and yet were sent the same one.
+/// A clause about conditions that differ only in a temperature, and yet were answered at the same one.
 pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<String> {
     let axis = study.swept.iter().position(|path| path == TEMPERATURE)?;
     let are_alike = |&(one, other): &(usize, usize)| {
@@ -127,8 +148,13 @@ pub(super) fn idle_sweep(study: &Study, uses: &[ConditionModelUse]) -> Option<St
     };
     let mut pairs = (0..uses.len()).flat_map(|other| (0..other).map(move |one| (one, other)));
     let (one, other) = pairs.find(are_alike)?;
+    let is_ignored = uses[one].origins.iter().any(|it| it.temperature_ignored);
+    let respect = match is_ignored {
+        true => "any setting that the model applies",
+        false => "what the model is sent",
+    };
     Some(format!(
-        "the conditions with {} and with {} don't differ in what the model is sent, so any difference between them is chance",
+        "the conditions with {} and with {} don't differ in {respect}, so any difference between them is chance",
         condition_name(study, one),
         condition_name(study, other)
     ))
@@ -210,12 +236,21 @@ fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
         versions => format!("version {versions}"),
     };
     let temperatures = origins.iter().map(|one| temperature_in_words(one));
-    let mut parts = vec![version, joined(temperatures.collect())];
+    let efforts = origins.iter().map(|one| effort_in_words(one));
+    let mut parts = vec![
+        version,
+        joined(temperatures.collect()),
+        joined(efforts.collect()),
+    ];
 
     let limits = origins.iter().filter_map(|one| one.tokens_out_max);
     parts.push(match limits.clone().min().zip(limits.max()) {
-        Some((least, most)) if least == most => format!("a limit of {most} tokens a reply"),
-        Some((least, most)) => format!("limits of {least} to {most} tokens a reply"),
+        Some((least, most)) if least == most => {
+            format!("a limit of {most} tokens a reply, with any reasoning")
+        }
+        Some((least, most)) => {
+            format!("limits of {least} to {most} tokens a reply, with any reasoning")
+        }
         None => "limit of a reply not recorded".to_owned(),
     });
     if origins.iter().any(|one| one.schema_sent == Some(false)) {

@@ -1,12 +1,12 @@
 //! Which language model answers under each condition, at what price and within which caps.
 
 use super::caps::{CapArgs, ModelSpending};
-use super::foreseen::foreseen_warnings;
+use super::foreseen::{ForeseenModel, foreseen_warnings};
 use super::journal::{PERSON, ReplyJournal, ReplyKey};
 use super::prompt::CrowdPrompt;
 use anyhow::{Context, bail, ensure};
-use parlor_dialect::llm::model::Model;
-use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models};
+use parlor_dialect::llm::model::{CallKind, Model, ReasoningRoom};
+use parlor_dialect::llm::{ModelRefusal, ModelSpec, Models, is_known_to_ignore_temperature};
 use parlor_experiments::questions::{CrowdQuestion, Thinking};
 use parlor_experiments::{Experiment, Study};
 use parlor_model::{SystemClock, TokenCount, TokenPrice};
@@ -25,10 +25,11 @@ pub(crate) struct ChosenModel {
     pub(super) name: String,
     /// The client, or why there is none, which only matters once a reply is missing.
     pub(super) client: Result<Arc<dyn Model>, String>,
-    pub(super) temperature: Option<f64>,
+    /// The file sets a temperature, and the model is known to ignore it.
+    pub(super) ignores_temperature: bool,
     is_asked: bool,
     price: Option<TokenPrice>,
-    thinking: Thinking,
+    pub(super) thinking: Thinking,
 }
 
 impl ChosenModel {
@@ -36,7 +37,7 @@ impl ChosenModel {
         Self {
             name: String::new(),
             client: Err(NO_MODEL.to_owned()),
-            temperature: plan.thinking.temperature,
+            ignores_temperature: false,
             is_asked: plan.asks_model(),
             price: plan.thinking.price,
             thinking: plan.thinking.clone(),
@@ -48,9 +49,22 @@ impl ChosenModel {
         ModelSpending::of_call(tokens).priced(self.price)
     }
 
-    /// The most that a request with this prompt can cost.
-    pub(crate) fn spending_max(&self, prompt: &CrowdPrompt) -> ModelSpending {
-        let tokens = TokenCount::new(prompt.tokens_in(), prompt.tokens_out_max.into());
+    /// The room for reasoning that its next call gets.
+    pub(crate) fn room(&self) -> ReasoningRoom {
+        match &self.client {
+            Ok(client) => client.habits().rooms.of(CallKind::Study),
+            Err(_) => CallKind::Study.first_room(),
+        }
+    }
+
+    /// The most that a request with this prompt can cost, if the model reasons for `reasoning_tokens`.
+    pub(crate) fn spending_max(
+        &self,
+        prompt: &CrowdPrompt,
+        reasoning_tokens: u32,
+    ) -> ModelSpending {
+        let written = u64::from(prompt.tokens_out_max) + u64::from(reasoning_tokens);
+        let tokens = TokenCount::new(prompt.tokens_in(), written);
         ModelSpending::of_call(tokens).priced(self.price.as_ref().map(TokenPrice::at_most))
     }
 }
@@ -78,7 +92,11 @@ impl StudyModels {
     }
 
     /// `--llm` overrides the file, which overrides the settings. The settings are only read if a model is asked.
-    pub(crate) fn of(study: &Study, flags: &SettingsArgs, caps: CapArgs) -> anyhow::Result<Self> {
+    pub(crate) async fn of(
+        study: &Study,
+        flags: &SettingsArgs,
+        caps: CapArgs,
+    ) -> anyhow::Result<Self> {
         let mut choice = Self::unconnected(study, caps);
         if !study.plans().any(Experiment::asks_model) {
             return Ok(choice);
@@ -111,6 +129,11 @@ impl StudyModels {
                     Ok(clients) => client(clients, own, &spec),
                     Err(error) => Err(format!("{error:#}")),
                 };
+                model.ignores_temperature = plan.thinking.temperature.is_some()
+                    && match &model.client {
+                        Ok(client) => client.ignores_temperature().await,
+                        Err(_) => is_known_to_ignore_temperature(&model.name),
+                    };
             }
         }
         Ok(choice)
@@ -150,7 +173,11 @@ impl StudyModels {
 
     /// The warnings that are known before any call.
     pub(crate) fn warnings(&self, study: &Study) -> Vec<String> {
-        foreseen_warnings(study, self.models.iter().map(|model| model.name.clone()))
+        let models = self.models.iter().map(|model| ForeseenModel {
+            name: model.name.clone(),
+            ignores_temperature: model.ignores_temperature,
+        });
+        foreseen_warnings(study, models)
     }
 
     pub(crate) fn is_priced(&self) -> bool {
@@ -183,9 +210,14 @@ impl StudyModels {
         let model = &self.models[condition];
         let prompt = CrowdPrompt::of(question, &model.thinking);
         let seed = self.seed_of(question);
+        let Thinking {
+            temperature,
+            reasoning_effort,
+            ..
+        } = model.thinking;
         let key = match question.participant {
-            Some(_) => ReplyKey::of(PERSON, None, seed, &prompt),
-            None => ReplyKey::of(&model.name, model.temperature, seed, &prompt),
+            Some(_) => ReplyKey::of(PERSON, None, None, seed, &prompt),
+            None => ReplyKey::of(&model.name, temperature, reasoning_effort, seed, &prompt),
         };
         (model, prompt, key)
     }

@@ -1,6 +1,6 @@
 //! What is known, without a call, about the settings that a model is sent.
 
-use parlor_dialect::llm::Provider;
+use parlor_dialect::llm::{Provider, is_known_to_ignore_temperature};
 use parlor_experiments::Study;
 use parlor_experiments::report::{ConditionModelUse, ReplyOrigin};
 
@@ -13,16 +13,33 @@ pub(super) fn temperature_sent(model: &str, wanted: Option<f64>) -> Option<f64> 
     provider.map_or(wanted, |provider| provider.temperature_for(wanted))
 }
 
-/// Warns of settings that will not be sent as the file has them. `models` has a name for each condition, which is
-/// empty if the model is unknown.
+/// The model of a condition.
+pub(crate) struct ForeseenModel {
+    /// Empty if the model is unknown.
+    pub(super) name: String,
+    pub(super) ignores_temperature: bool,
+}
+
+impl ForeseenModel {
+    /// What the model's name tells, without asking its provider.
+    pub(crate) fn named(name: String) -> Self {
+        Self {
+            ignores_temperature: is_known_to_ignore_temperature(&name),
+            name,
+        }
+    }
+}
+
+/// Warns of settings that will not be applied as the file has them. `models` has an entry for each condition.
 pub(crate) fn foreseen_warnings(
     study: &Study,
-    models: impl Iterator<Item = String>,
+    models: impl Iterator<Item = ForeseenModel>,
 ) -> Vec<String> {
     let foreseen = study.plans().zip(models).map(|(plan, model)| {
         let origin = plan.asks_model().then(|| ReplyOrigin {
-            temperature: temperature_sent(&model, plan.thinking.temperature),
-            model,
+            temperature: temperature_sent(&model.name, plan.thinking.temperature),
+            temperature_ignored: model.ignores_temperature,
+            model: model.name,
             ..ReplyOrigin::default()
         });
         ConditionModelUse {

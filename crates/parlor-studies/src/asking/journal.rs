@@ -6,9 +6,10 @@ use super::foreseen::temperature_sent;
 use super::prompt::CrowdPrompt;
 use anyhow::{Context, ensure};
 use parlor_console::output::{unreadable, unwritable};
+use parlor_dialect::llm::is_known_to_ignore_temperature;
 use parlor_experiments::report::ReplyOrigin;
-use parlor_model::TokenCount;
 use parlor_model::encoding::{UTF_8_BOM, UnreadableText, has_bom};
+use parlor_model::{ReasoningEffort, TokenCount};
 use parlor_os::files;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -32,6 +33,7 @@ impl ReplyKey {
     pub(super) fn of(
         model: &str,
         temperature: Option<f64>,
+        effort: Option<ReasoningEffort>,
         seed: Option<u64>,
         prompt: &CrowdPrompt,
     ) -> Self {
@@ -47,6 +49,9 @@ impl ReplyKey {
 
         if let Some(seed) = seed {
             hash.update(seed.to_be_bytes());
+        }
+        if let Some(effort) = effort {
+            hash.update(effort.as_str());
         }
         let mut half = [0; 16];
         half.copy_from_slice(&hash.finalize()[..16]);
@@ -75,15 +80,20 @@ struct StoredReply<'a> {
     tokens_cached: u64,
     #[serde(default, skip_serializing_if = "is_zero")]
     tokens_cache_written: u64,
+    /// The part of `tokens_out` that was reasoning.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    tokens_reasoning: u64,
 }
 
 /// Older versions recorded the settings that they wanted. The temperature that they sent follows from the provider,
-/// but the limit of the reply may have been any other.
+/// but the limit of the reply may have been any other. They also didn't record that a model ignores its temperature.
 fn as_sent(mut origin: ReplyOrigin) -> ReplyOrigin {
     if origin.schema_sent.is_none() {
         origin.temperature = temperature_sent(&origin.model, origin.temperature);
         origin.tokens_out_max = None;
     }
+    origin.temperature_ignored |=
+        origin.temperature.is_some() && is_known_to_ignore_temperature(&origin.model);
     origin
 }
 
@@ -312,6 +322,7 @@ impl ReplyJournal {
             tokens_out: spending.tokens.written,
             tokens_cached: spending.tokens.cached,
             tokens_cache_written: spending.tokens.cache_written,
+            tokens_reasoning: spending.tokens.reasoning,
         })?;
 
         line.push(b'\n');

@@ -9,6 +9,7 @@ mod choice;
 pub(super) mod fit;
 mod foreseen;
 mod journal;
+mod model_call;
 pub(super) mod page;
 pub(super) mod prompt;
 pub(super) mod reply;
@@ -16,7 +17,7 @@ mod wording;
 
 pub(super) use caps::{CapArgs, ModelSpending};
 pub(super) use choice::StudyModels;
-pub(super) use foreseen::foreseen_warnings;
+pub(super) use foreseen::{ForeseenModel, foreseen_warnings};
 pub(super) use journal::{REPLIES, ReplyJournal, ReplyKey, are_shared};
 
 use super::runs::StudyRespondents;
@@ -24,22 +25,21 @@ use super::stop::{StopReason, StopSignal};
 use choice::ChosenModel;
 use futures::{StreamExt, stream};
 use journal::PERSON;
+use model_call::{FreshReply, ask_model};
 use page::ParticipantPage;
 use parking_lot::Mutex;
-use parlor_dialect::llm::call::Call;
-use parlor_dialect::llm::model::ModelFault;
+use parlor_dialect::llm::model::ReasoningRoom;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
-use parlor_experiments::report::{ConditionModelUse, ReplyOrigin};
+use parlor_experiments::report::{ConditionModelUse, effort_in_words};
 use parlor_model::text::grouped;
-use parlor_model::{Clock, Sampling, SystemClock};
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
 
-/// The bookkeeping of calls, under one lock so that nothing is asked twice and no cap is exceeded.
+/// The bookkeeping of calls, under one lock so that nothing is asked twice and the caps hold.
 #[derive(Default)]
 struct CallLedger {
     journal: ReplyJournal,
@@ -49,6 +49,8 @@ struct CallLedger {
     /// What this process has spent.
     asked: ModelSpending,
     reused: u64,
+    /// The tries that ran out of tokens, and were made again with more room.
+    ran_out: u64,
     /// One for each condition.
     uses: Vec<ConditionModelUse>,
 }
@@ -63,6 +65,15 @@ impl CallLedger {
             used.origins.push(origin.clone());
         }
     }
+}
+
+/// What a call may cost. A person's answer costs nothing.
+#[derive(Clone, Copy, Default)]
+struct CallCost {
+    /// With as much reasoning as the model is expected to need.
+    expected: ModelSpending,
+    /// With all of its room for reasoning.
+    most: ModelSpending,
 }
 
 enum CallVerdict {
@@ -172,46 +183,62 @@ impl AnswerService {
             return Some(ledger.journal.get(&key).unwrap_or_default().to_owned());
         }
 
-        let spending_max = match question.participant {
-            Some(_) => ModelSpending::default(),
-            None => model.spending_max(prompt),
-        };
+        let mut second_room = None;
+        let mut discarded = ModelSpending::default();
         loop {
             let call_ended = self.call_ended.notified();
-            match self.verdict(key, spending_max) {
+            let room = second_room.unwrap_or_else(|| model.room());
+            let cost = match question.participant {
+                Some(_) => CallCost::default(),
+                None => CallCost {
+                    expected: model.spending_max(prompt, room.needed),
+                    most: model.spending_max(prompt, room.tokens),
+                },
+            };
+            match self.verdict(key, cost) {
                 CallVerdict::Stored(text) => return Some(text),
-                CallVerdict::Ask => break,
-                CallVerdict::Wait => call_ended.await,
                 CallVerdict::Stop => return None,
+                CallVerdict::Wait => {
+                    call_ended.await;
+                    continue;
+                }
+                CallVerdict::Ask => {}
             }
-        }
 
-        let result = match self.page.as_ref().filter(|_| is_person) {
-            Some(page) => {
-                let text = page.ask(question, &self.stop).await;
-                text.map(|text| (text, ModelSpending::default(), today_by(PERSON)))
+            let reply = self.ask(question, model, prompt, room).await;
+            let mut ledger = self.ledger.lock();
+            ledger.in_flight.remove(&key);
+            ledger.reserved -= cost.most;
+            self.call_ended.notify_waiters();
+
+            // The cap on calls counts replies, so a try that ran out of tokens adds only its tokens.
+            let mut reply = reply?;
+            if reply.next_room.is_some() {
+                reply.spending.calls = 0;
+                ledger.asked += reply.spending;
+                ledger.ran_out += 1;
+                discarded += reply.spending;
+                second_room = reply.next_room;
+                continue;
             }
-            None => self.call(model, prompt).await,
-        };
 
-        let mut ledger = self.ledger.lock();
-        ledger.in_flight.remove(&key);
-        ledger.reserved -= spending_max;
-        self.call_ended.notify_waiters();
-
-        let (text, spending, origin) = result?;
-        let seed = self.choice.seed_of(question);
-        ledger.asked += spending;
-        if let Err(error) = ledger
-            .journal
-            .add(key, seed, origin, prompt, &text, spending)
-        {
-            self.stop.give(StopReason::Failure(format!("{error:#}")));
+            ledger.asked += reply.spending;
+            reply.spending += discarded;
+            let seed = self.choice.seed_of(question);
+            let stored =
+                ledger
+                    .journal
+                    .add(key, seed, reply.origin, prompt, &reply.text, reply.spending);
+            if let Err(error) = stored {
+                self.stop.give(StopReason::Failure(format!("{error:#}")));
+            }
+            return Some(reply.text);
         }
-        Some(text)
     }
 
-    fn verdict(&self, key: ReplyKey, spending_max: ModelSpending) -> CallVerdict {
+    /// A call goes beside others only if the caps can pay for the most that it may cost. Alone, it goes if they can pay
+    /// for what it is expected to cost, so only the last call can exceed a cap.
+    fn verdict(&self, key: ReplyKey, cost: CallCost) -> CallVerdict {
         let mut ledger = self.ledger.lock();
         match ledger.journal.take(&key) {
             Ok(Some(text)) => {
@@ -227,11 +254,16 @@ impl AnswerService {
         }
 
         let mut whole = self.earlier;
-        for part in [ledger.asked, ledger.reserved, spending_max] {
+        let own = if ledger.reserved.calls > 0 {
+            cost.most
+        } else {
+            cost.expected
+        };
+        for part in [ledger.asked, ledger.reserved, own] {
             whole += part;
         }
         let exceeded = self.choice.caps.exceeded_by(whole);
-        match exceeded.filter(|_| spending_max.calls > 0) {
+        match exceeded.filter(|_| own.calls > 0) {
             _ if ledger.in_flight.contains(&key) => CallVerdict::Wait,
             // Calls in flight usually cost less than was reserved for them.
             Some(_) if ledger.reserved.calls > 0 => CallVerdict::Wait,
@@ -241,62 +273,40 @@ impl AnswerService {
             }
             None => {
                 ledger.in_flight.insert(key);
-                ledger.reserved += spending_max;
+                ledger.reserved += cost.most;
                 CallVerdict::Ask
             }
         }
     }
 
-    /// Returns a reply and its cost. A withheld or empty one counts as an empty reply; any other failure stops
-    /// everything.
-    async fn call(
+    /// Asks the participant or the model. Returns `None` after a stop, which any failure of the model causes.
+    async fn ask(
         &self,
+        question: &CrowdQuestion,
         model: &ChosenModel,
         prompt: &CrowdPrompt,
-    ) -> Option<(String, ModelSpending, ReplyOrigin)> {
-        let fail = |why: String| self.stop.give(StopReason::Failure(why));
-        let client = model.client.clone().map_err(fail).ok()?;
+        room: ReasoningRoom,
+    ) -> Option<FreshReply> {
+        if let Some(page) = question.participant.and(self.page.as_ref()) {
+            let text = page.ask(question, &self.stop).await?;
+            return Some(FreshReply::by(PERSON, text));
+        }
+
         let _slot = self.slots.acquire().await.ok()?;
         if self.is_stopped() {
             return None;
         }
+        let reply = ask_model(model, prompt, room, &self.stop).await;
+        reply
+            .map_err(|why| self.stop.give(StopReason::Failure(why)))
+            .ok()
+    }
 
-        let sampling = Sampling {
-            temperature: model.temperature,
-            ..Sampling::default()
-        };
-        let call = Call::new(&*client, None)
-            .with_sampling(sampling)
-            .patient_until(self.stop.token());
-        // The prompt is never shortened: that would change the experiment.
-        let answer = call.text(|_| prompt.request(), |text| Ok(text.to_owned()));
-        let (text, spent, version, sent) = match answer.await {
-            Ok(answer) => (answer.value, answer.spent, answer.version, answer.sent),
-            Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => (
-                String::new(),
-                error.spent,
-                None,
-                error.sent.map(|sent| *sent),
-            ),
-            Err(error) if error.kind == ModelFault::TooLong => {
-                let help = "an experiment's prompts are not fitted to the model: lower 'prompt_tokens_max' under [thinking], or use a model with a larger context";
-                fail(format!("{}; {help}", error.message));
-                return None;
-            }
-            Err(error) => {
-                fail(error.message);
-                return None;
-            }
-        };
-
-        let origin = ReplyOrigin {
-            version,
-            temperature: sent.and_then(|sent| sent.temperature),
-            tokens_out_max: sent.map(|sent| sent.tokens_out_max),
-            schema_sent: sent.map(|sent| sent.has_schema),
-            ..today_by(&model.name)
-        };
-        Some((text, model.spending(spent), origin))
+    /// The efforts of reasoning with which the replies that were used have been asked for.
+    fn efforts(&self) -> BTreeSet<String> {
+        let ledger = self.ledger.lock();
+        let origins = ledger.uses.iter().flat_map(|used| &used.origins);
+        origins.map(effort_in_words).collect()
     }
 
     /// How models were used under each condition, in an order that doesn't depend on when their replies arrived.
@@ -319,34 +329,55 @@ impl AnswerService {
 
     /// This process's model usage, as JSON.
     pub(super) fn asked(&self) -> Value {
-        let CallLedger { asked, reused, .. } = *self.ledger.lock();
-        let cost = self.choice.is_priced().then_some(asked.cost);
-        json!({ "calls": asked.calls, "tokens_in": asked.tokens.read, "tokens_out": asked.tokens.written, "cost": cost, "kept": reused })
+        let CallLedger {
+            asked,
+            reused,
+            ran_out,
+            ..
+        } = *self.ledger.lock();
+        json!({
+            "calls": asked.calls,
+            "tokens_in": asked.tokens.read,
+            "tokens_out": asked.tokens.written,
+            "tokens_reasoning": asked.tokens.reasoning,
+            "ran_out": ran_out,
+            "cost": self.choice.is_priced().then_some(asked.cost),
+            "kept": reused,
+        })
     }
 
     /// This process's model usage as one line, if a model takes part.
     pub(super) fn in_words(&self) -> Option<String> {
-        let CallLedger { asked, reused, .. } = *self.ledger.lock();
-        let names = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
-        let [calls, read, written, reused] =
-            [asked.calls, asked.tokens.read, asked.tokens.written, reused].map(grouped);
-        let cost = if self.choice.is_priced() {
-            format!(", money {:.4}", asked.cost)
-        } else {
-            String::new()
-        };
-        Some(format!(
-            "{names}: {calls} calls, {read} tokens in, {written} out{cost}; stored replies were used {reused} times"
-        ))
-    }
-}
+        let CallLedger {
+            asked,
+            reused,
+            ran_out,
+            ..
+        } = *self.ledger.lock();
+        let mut line = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
+        let efforts = Vec::from_iter(self.efforts()).join(" and ");
+        if !efforts.is_empty() {
+            line += &format!(" ({efforts})");
+        }
 
-/// Returns an origin with today's date. The time is left out so that a resumed run produces the same bytes as an
-/// uninterrupted one.
-fn today_by(model: &str) -> ReplyOrigin {
-    ReplyOrigin {
-        model: model.to_owned(),
-        date: Some(SystemClock.now().date_naive().to_string()),
-        ..ReplyOrigin::default()
+        let [calls, read, written] =
+            [asked.calls, asked.tokens.read, asked.tokens.written].map(grouped);
+        line += &format!(": {calls} calls, {read} tokens in, {written} out");
+        if asked.tokens.reasoning > 0 {
+            line += &format!(" ({} for reasoning)", grouped(asked.tokens.reasoning));
+        }
+        if self.choice.is_priced() {
+            line += &format!(", money {:.4}", asked.cost);
+        }
+        if ran_out > 0 {
+            line += &format!(
+                "; {} more tries ran out of tokens and were not used",
+                grouped(ran_out)
+            );
+        }
+        Some(format!(
+            "{line}; stored replies were used {} times",
+            grouped(reused)
+        ))
     }
 }

@@ -1,7 +1,7 @@
 //! Turns a question of the crowd into a prompt that stays within [`Thinking::prompt_tokens_max`].
 
 use super::wording::{PromptRoom, PromptWriter, deed_names};
-use parlor_dialect::llm::model::{ModelRequest, PromptTurn, Schema, TurnRole};
+use parlor_dialect::llm::model::{CallKind, ModelRequest, PromptTurn, Schema, TurnRole};
 use parlor_dialect::llm::tokens::estimate;
 use parlor_experiments::questions::{AnswerForm, CrowdQuestion, CrowdTask, Thinking};
 use parlor_experiments::report::PromptCuts;
@@ -91,6 +91,7 @@ impl CrowdPrompt {
         ModelRequest {
             system: self.system.clone(),
             turns: vec![PromptTurn::new(TurnRole::User, &self.user)],
+            kind: CallKind::Study,
             tokens_out_max: self.tokens_out_max,
             schema: schema.map(|schema| Schema {
                 name: "decision".to_owned(),

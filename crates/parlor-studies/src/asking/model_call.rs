@@ -1,0 +1,111 @@
+//! One call to a study's model, and the record of how it was made.
+
+use super::caps::ModelSpending;
+use super::choice::ChosenModel;
+use super::prompt::CrowdPrompt;
+use crate::stop::StopSignal;
+use parlor_dialect::llm::call::{Call, ModelAnswer};
+use parlor_dialect::llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
+use parlor_experiments::report::{DEFAULT_EFFORT, ReplyOrigin};
+use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock};
+
+/// What a model or a person has replied.
+pub(super) struct FreshReply {
+    pub(super) text: String,
+    pub(super) spending: ModelSpending,
+    pub(super) origin: ReplyOrigin,
+    /// Set if the model ran out of tokens. The reply then doesn't count, and is asked for again with this room.
+    pub(super) next_room: Option<ReasoningRoom>,
+}
+
+impl FreshReply {
+    /// A reply that is free of charge and has today's date. The time is left out so that a resumed run produces the
+    /// same bytes as an uninterrupted one.
+    pub(super) fn by(name: &str, text: String) -> Self {
+        Self {
+            text,
+            spending: ModelSpending::default(),
+            origin: ReplyOrigin {
+                model: name.to_owned(),
+                date: Some(SystemClock.now().date_naive().to_string()),
+                ..ReplyOrigin::default()
+            },
+            next_room: None,
+        }
+    }
+}
+
+/// Asks the model. A withheld or empty reply counts as an empty text.
+///
+/// # Errors
+/// Says why the model can't be asked, which stops the study.
+pub(super) async fn ask_model(
+    model: &ChosenModel,
+    prompt: &CrowdPrompt,
+    room: ReasoningRoom,
+    stop: &StopSignal,
+) -> Result<FreshReply, String> {
+    let client = model.client.clone()?;
+    let sampling = Sampling {
+        temperature: model.thinking.temperature,
+        ..Sampling::default()
+    };
+    let call = Call::new(&*client, None)
+        .with_sampling(sampling)
+        .with_room(room)
+        .patient_until(stop.token());
+    // The prompt is never shortened: that would change the experiment.
+    let request = ModelRequest {
+        fixed_effort: model.thinking.reasoning_effort,
+        ..prompt.request()
+    };
+
+    let answer = match call
+        .text(|_| request.clone(), |text| Ok(text.to_owned()))
+        .await
+    {
+        Ok(answer) => answer,
+        Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
+            ModelAnswer {
+                value: String::new(),
+                requests: error.requests,
+                spent: error.spent,
+                version: None,
+                sent: error.sent.map(|sent| *sent),
+                next_room: error.next_room.map(|room| *room),
+            }
+        }
+        Err(error) => return Err(with_remedy(&error, request.fixed_effort)),
+    };
+
+    let sent = answer.sent;
+    let effort = sent.map(|sent| sent.effort.map_or(DEFAULT_EFFORT, ReasoningEffort::as_str));
+    let reply = FreshReply::by(&model.name, answer.value);
+    Ok(FreshReply {
+        spending: model.spending(answer.spent),
+        origin: ReplyOrigin {
+            version: answer.version,
+            temperature: sent.and_then(|sent| sent.temperature),
+            temperature_ignored: model.ignores_temperature,
+            reasoning_effort: effort.map(str::to_owned),
+            tokens_out_max: sent.map(|sent| sent.tokens_out_max),
+            schema_sent: sent.map(|sent| sent.has_schema),
+            ..reply.origin
+        },
+        next_room: answer.next_room,
+        text: reply.text,
+    })
+}
+
+fn with_remedy(error: &ModelError, effort: Option<ReasoningEffort>) -> String {
+    match (error.kind, effort) {
+        (ModelFault::TooLong, _) => format!(
+            "{error}; an experiment's prompts are not fitted to the model: lower 'prompt_tokens_max' under [thinking], or use a model with a larger context"
+        ),
+        (ModelFault::BadRequest, Some(effort)) => error.with_providers_words(format!(
+            "the model refuses the request with reasoning_effort = \"{}\": write a level that it takes under [thinking], or leave it out",
+            effort.as_str()
+        )),
+        _ => error.message.clone(),
+    }
+}
