@@ -8,9 +8,9 @@ use super::model::{CacheMark, PromptTurn, TurnRole};
 use super::spec::{NamedModel, Provider};
 use serde_json::{Value, json};
 
-/// Both providers write the cache at up to four marks. One mark ends the system text. The others end the latest user
+/// Both providers write the cache at up to four marks. One or two are in the system text. The others end the latest user
 /// turns, because OpenAI finds what the previous request cached only if this request has a mark in the same place.
-const MARKED_TURNS_MAX: usize = 3;
+const MARKS_MAX: usize = 4;
 /// The first OpenAI model version that accepts marks.
 const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
 
@@ -44,7 +44,7 @@ impl MarkStyle {
         }
     }
 
-    pub(super) fn marked(self, text: &str) -> Value {
+    fn marked(self, text: &str) -> Value {
         let mut part = plain(text);
         match self {
             Self::Anthropic => part["cache_control"] = json!({ "type": "ephemeral" }),
@@ -66,13 +66,22 @@ fn gpt_version(name: &str) -> Option<(u32, u32)> {
     Some((major, minor.parse().ok()?))
 }
 
-/// The text of each turn as the parts of a message, with marks up to `mark`.
+/// The system text as the parts of a message. Each part has a mark.
+pub(super) fn marked_system(system: &str, mark: CacheMark, style: MarkStyle) -> Vec<Value> {
+    let halves = system.split_at_checked(mark.lasting_system_bytes);
+    let parts = <[&str; 2]>::from(halves.unwrap_or((system, "")));
+    let parts = parts.into_iter().filter(|part| !part.trim().is_empty());
+    parts.map(|part| style.marked(part)).collect()
+}
+
+/// The text of each turn as the parts of a message, with marks up to `mark`. The system text has `system_marks`.
 pub(super) fn marked_contents(
     turns: &[PromptTurn],
     mark: CacheMark,
     style: MarkStyle,
+    system_marks: usize,
 ) -> Vec<Value> {
-    let mut marks_left = MARKED_TURNS_MAX;
+    let mut marks_left = MARKS_MAX - system_marks;
     let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
         let cached_bytes = match index.cmp(&mark.turn) {
             std::cmp::Ordering::Less => turn.text.len(),

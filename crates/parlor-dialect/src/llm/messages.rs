@@ -22,17 +22,20 @@ pub(super) fn add(body: &mut Value, request: &ModelRequest, model: &NamedModel, 
     // A mark counts the turns as they are. A prompt that has one begins with a user turn.
     let mut turns = marks.map_or_else(|| request.alternating(), |_| request.turns.clone());
     tools::remove_finished_reasoning(&mut turns);
-    let contents = match marks {
-        Some((style, mark)) => caches::marked_contents(&turns, mark, style),
-        None => turns.iter().map(|turn| json!(turn.text)).collect(),
+    let (system, contents) = match marks {
+        Some((style, mark)) => {
+            let system = caches::marked_system(&request.system, mark, style);
+            let contents = caches::marked_contents(&turns, mark, style, system.len());
+            (json!(system), contents)
+        }
+        None => {
+            let contents = turns.iter().map(|turn| json!(turn.text));
+            (json!(request.system), contents.collect())
+        }
     };
 
     let mut messages = Vec::new();
     if !request.system.is_empty() {
-        let system = match marks {
-            Some((style, _)) => json!([style.marked(&request.system)]),
-            None => json!(request.system),
-        };
         match provider {
             Provider::Anthropic => body["system"] = system,
             _ => messages.push(json!({ "role": "system", "content": system })),

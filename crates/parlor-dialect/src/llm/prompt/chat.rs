@@ -191,12 +191,17 @@ impl<'a> ChatLayout<'a> {
         }
         self.history_tokens = room - examples_tokens;
 
-        if self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none() {
+        if self.has_default_memory_limit() {
             let fixed = taken.saturating_sub(self.memory_tokens) + examples_tokens;
             let left = MODEST_FIRST_PROMPT_TOKENS.saturating_sub(fixed + self.greeting_tokens());
             self.memory_tokens_max = left.max(self.modest_memory_tokens_min());
         }
         self.texts.examples = examples;
+    }
+
+    /// True if nobody has set the size of the context or of the memories.
+    fn has_default_memory_limit(&self) -> bool {
+        self.limits.has_modest_memory && self.chat.memories.tokens_max.is_none()
     }
 
     fn modest_memory_tokens_min(&self) -> usize {
@@ -452,7 +457,7 @@ impl<'a> ChatLayout<'a> {
         let memories = self.memories();
         self.report.recalled_dropped = memories.dropped;
 
-        let (mut turns, mark) = self.history(self.report.memory_dropped);
+        let (mut turns, mut mark) = self.history(self.report.memory_dropped);
         if let Some(note) = self.note(memories.changing) {
             let gap = turns.last().filter(|turn| turn.role == TurnRole::User);
             let note = format!("{}{note}", gap.map_or("", |_| "\n"));
@@ -462,7 +467,9 @@ impl<'a> ChatLayout<'a> {
             .add_notes(&mut turns, self.prompt.memory.len()..);
         turns.extend(self.client.last_rounds());
 
-        let system = self.standing_text() + &memories.standing + &self.story();
+        let lasting = self.standing_text() + &memories.standing;
+        mark.lasting_system_bytes = lasting.len();
+        let system = lasting + &memories.summary + &self.story();
         let mut built = FittedRequest::of(system, turns, self.limits, self.report);
         built.request.cache_mark = Some(mark);
         built.request.is_long = true;

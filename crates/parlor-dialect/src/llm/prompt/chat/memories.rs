@@ -2,8 +2,8 @@
 //!
 //! If the whole past fits, it goes into the system text. Otherwise the system text gets the standing memories, and the
 //! note gets those that are relevant to the latest line. The note is never cached and costs the full price each time,
-//! so its share is limited. The system text yields room to a growing history in a few large steps, so that it rarely
-//! changes.
+//! so it gets the smaller part: the best matches for most lines, and more for a question. The system text yields room to
+//! a growing history in a few large steps, so that it rarely changes.
 
 use super::days::MemoryGroup;
 use super::{ChatLayout, marks, trimming};
@@ -11,24 +11,34 @@ use crate::llm::prompt::{SUMMARY_TOKENS_MAX, TURN_TOKENS, data, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::LineKey;
 use parlor_model::nameless::NAMELESS;
+use parlor_model::past_talks::asks_something;
 use parlor_model::prompt::{MemorySource, PromptPartKind, RecalledLine};
 use parlor_model::story_date::StoryDate;
 use parlor_ports::dialect::MemoryRoom;
 use std::collections::{BTreeMap, HashSet};
 
-/// What changes from line to line may take 1/n of the context, or this many tokens if that is more.
+/// What changes from line to line usually takes 1/n of the context, or this many tokens if that is more.
 const RELEVANT_SHARE: usize = 12;
-const RELEVANT_TOKENS_MIN: usize = 3_000;
-/// The system text leaves the history 1/n of its budget, and moves on to the next n once that share is used up.
-const HISTORY_STEPS: [usize; 3] = [8, 2, 1];
+const RELEVANT_TOKENS_MIN: usize = 650;
+/// For a question it takes twice as much, within these bounds. The first question of a talk gets the upper one.
+const QUESTION_TOKENS_MIN: usize = 1_500;
+const QUESTION_TOKENS_MAX: usize = 3_000;
+/// If this many of the best matches are too long for the usual room, they get that of a question.
+const BEST_MATCHES: usize = 3;
+/// Tokens for a recalled line's speaker and date.
+const ROW_TOKENS: usize = 16;
+/// The system text leaves the history this percentage of its budget, and moves on to the next once that is used up.
+const HISTORY_STEPS: [usize; 3] = [12, 60, 100];
 /// Tokens for the headings and today's date.
 const HEADINGS_TOKENS: usize = 40;
 /// Token limit for a line that is remembered from the world's own conversations.
 const RECOLLECTION_TOKENS_MAX: usize = 80;
 
 pub(in crate::llm) struct FittedMemories {
-    /// The text that ends the system text.
+    /// The remembered lines in the system text.
     pub(super) standing: String,
+    /// The summary of the person, which follows them.
+    pub(super) summary: String,
     /// The parts that go into the note.
     pub(super) changing: Vec<(PromptPartKind, String)>,
     /// The relevant lines that were included in either place.
@@ -132,23 +142,71 @@ impl ChatLayout<'_> {
                 self.history_tokens,
             ),
             tokens,
-            relevant_tokens: tokens.min(self.relevant_tokens_max()),
+            relevant_tokens: tokens.min(self.question_tokens()),
         }
     }
 
-    /// Returns the tokens available to memories next to a history of this many tokens.
-    fn room_beside(&self, history: usize) -> usize {
+    /// Returns the tokens that the context has free for memories next to a history of this many tokens.
+    fn free_beside(&self, history: usize) -> usize {
         // Until a talk needs a summary, memories may use its room.
-        let is_short =
-            2 * history <= self.history_tokens && self.chat.memories.story.text.is_empty();
+        let is_short = self.chat.memories.story.text.is_empty() && self.lines_out_of_sight() == 0;
         let spare = if is_short { self.story_room } else { 0 };
         let room = self.memory_tokens + spare + self.history_tokens.saturating_sub(history);
-        room.min(self.memory_tokens_max)
-            .saturating_sub(HEADINGS_TOKENS)
+        room.saturating_sub(HEADINGS_TOKENS)
     }
 
-    fn relevant_tokens_max(&self) -> usize {
+    /// Like [`Self::free_beside`], but within the limit for memories.
+    fn room_beside(&self, history: usize) -> usize {
+        let limit = self.memory_tokens_max.saturating_sub(HEADINGS_TOKENS);
+        self.free_beside(history).min(limit)
+    }
+
+    /// Like [`Self::room_beside`], but with what a question may add to the default limit. A limit that somebody has set
+    /// is never exceeded, and neither is the size of a first prompt.
+    fn question_room_beside(&self, history: usize) -> usize {
+        let room = self.room_beside(history);
+        if !self.has_default_memory_limit() || self.is_first_answer() {
+            return room;
+        }
+        let extra = self.question_tokens() - self.usual_tokens();
+        self.free_beside(history).min(room + extra)
+    }
+
+    fn is_first_answer(&self) -> bool {
+        let lines = self.prompt.memory.iter();
+        let mut heard = lines.filter(|line| line.from != self.prompt.speaker.name);
+        heard.nth(1).is_none()
+    }
+
+    fn is_asked(&self) -> bool {
+        let heard = self.prompt.heard();
+        heard.is_some_and(|line| asks_something(&line.text))
+    }
+
+    fn usual_tokens(&self) -> usize {
         RELEVANT_TOKENS_MIN.max(self.limits.context_tokens_max as usize / RELEVANT_SHARE)
+    }
+
+    /// The most tokens that the relevant lines may take. Nothing is cached before a talk's first answer, so the system
+    /// text can then give way to them.
+    fn question_tokens(&self) -> usize {
+        let usual = self.usual_tokens();
+        let wanted = match self.is_first_answer() {
+            true if self.is_asked() => QUESTION_TOKENS_MAX,
+            true => usual,
+            false => (2 * usual).clamp(QUESTION_TOKENS_MIN, QUESTION_TOKENS_MAX),
+        };
+        wanted.max(usual)
+    }
+
+    /// The tokens that the note gives to `lines`, which are ordered best first.
+    fn relevant_tokens(&self, lines: &[&RecalledLine]) -> usize {
+        if self.is_asked() {
+            return self.question_tokens();
+        }
+        let best = lines.iter().take(BEST_MATCHES);
+        let best: usize = best.map(|line| ROW_TOKENS + estimate(&line.text)).sum();
+        best.clamp(self.usual_tokens(), self.question_tokens())
     }
 
     /// Returns the tokens that the system text has for remembered lines, next to a summary of this many tokens. A
@@ -157,11 +215,10 @@ impl ChatLayout<'_> {
         let used = self.tokens_from(first);
         let mut steps = HISTORY_STEPS
             .into_iter()
-            .map(|share| self.history_tokens / share);
+            .map(|percent| self.history_tokens * percent / 100);
         let step = steps.find(|step| first == 0 && used <= *step);
-        let spare = self.room_beside(step.unwrap_or(self.history_tokens));
-        let spare =
-            spare.saturating_sub(self.relevant_tokens_max() + SUMMARY_TOKENS_MAX + TURN_TOKENS);
+        let spare = self.question_room_beside(step.unwrap_or(self.history_tokens));
+        let spare = spare.saturating_sub(self.question_tokens() + SUMMARY_TOKENS_MAX + TURN_TOKENS);
         spare.max((self.room_beside(self.history_tokens) / 2).saturating_sub(summary))
     }
 
@@ -207,7 +264,12 @@ impl ChatLayout<'_> {
                 .collect();
             let others = memories.relevant.iter().chain(&memories.standing);
             let others = others.filter(|line| placed.insert((line.key, &line.text)));
-            relevant.fill(others, room.relevant_tokens.min(left - standing.tokens));
+            let others: Vec<_> = others.collect();
+            let free = self
+                .question_room_beside(self.tokens_from(room.lines_out_of_sight))
+                .saturating_sub(taken + standing.tokens);
+            let tokens = self.relevant_tokens(&others).min(free);
+            relevant.fill(others, tokens);
         }
 
         let in_sight: HashSet<_> = standing
@@ -226,7 +288,8 @@ impl ChatLayout<'_> {
         changing.extend(relevant.map(|text| (PromptPartKind::Memories, text)));
         let standing = standing.text("\n\nWhat you remember; what is later counts more:");
         FittedMemories {
-            standing: standing.unwrap_or_default() + &summary,
+            standing: standing.unwrap_or_default(),
+            summary,
             changing,
             relevant_keys,
             dropped,

@@ -58,7 +58,10 @@ impl<'a> ChatLayout<'a> {
     fn all_parts(&mut self, first: usize) -> Vec<(PromptPartKind, String)> {
         let memories = self.memories();
         let mut parts = self.standing_parts();
-        parts.push((PromptPartKind::Memories, memories.standing));
+        parts.push((
+            PromptPartKind::Memories,
+            memories.standing + &memories.summary,
+        ));
         parts.push((PromptPartKind::Story, self.story()));
         parts.extend(self.note_parts(memories.changing));
 
