@@ -1,7 +1,7 @@
 //! Asks the provider for a model's context size. Each reports it in a different place, and some don't. llama.cpp also
 //! reports whether the model's chat template has a place for tools.
 
-use super::listing::{ListEntry, entry_of};
+use super::list_entry::{ListEntry, entry_of};
 use super::options::ClientOptions;
 use super::spec::{NamedModel, Provider};
 use reqwest::{RequestBuilder, Url};

@@ -1,23 +1,19 @@
 //! Asks a provider which models it has, and what it says about them.
 
 mod chat_models;
-mod entry;
 mod temperature;
 
-pub(super) use entry::{ListEntry, entry_of};
 pub use temperature::is_known_to_ignore_temperature;
 pub(super) use temperature::{FLASH_ALIASES, gemini_version, ignores_temperature};
 
 use super::fault::{ErrorContext, NOT_JSON};
 use super::http;
+use super::list_entry::LIST_BYTES_MAX;
 use super::model::{ModelError, ModelFault};
 use super::spec::{NamedModel, Provider};
 use super::transport::Transport;
 use chrono::{DateTime, NaiveDate, Utc};
 use serde_json::Value;
-
-/// Maximum size of a model list, in bytes.
-const LIST_BYTES_MAX: usize = 8 << 20;
 
 /// Returns the names of the models for chat at the transport's endpoint, in the provider's order.
 pub(super) async fn names(

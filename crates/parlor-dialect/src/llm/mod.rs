@@ -32,6 +32,7 @@ mod fault;
 mod gate;
 mod http;
 mod keys;
+mod list_entry;
 mod listing;
 mod messages;
 mod meter;

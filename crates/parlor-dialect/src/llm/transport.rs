@@ -38,7 +38,7 @@ use super::context::{ContextSize, ReportedContext};
 use super::fault::{Clue, ErrorContext, RequestFailure, UNREADABLE};
 use super::http::{self, ClientBuildError};
 use super::keys::{ProviderKey, ProviderKeys};
-use super::listing::ListEntry;
+use super::list_entry::ListEntry;
 use super::model::{
     ModelError, ModelFault, ModelHabits, ModelRequest, ReasoningRoom, ReplySink, SentSettings,
 };

@@ -1,6 +1,6 @@
 //! Which models accept a temperature and then ignore it. No reply shows that.
 
-use super::entry::ListEntry;
+use crate::llm::list_entry::ListEntry;
 use crate::llm::spec::NamedModel;
 
 /// Google's models ignore the temperature after this version, and Flash-Lite does so in this version too.

@@ -1,15 +1,16 @@
 //! What a server with OpenAI's API says about one model in its list: its size, its price and its parameters. The
 //! providers' own lists have no prices or parameters.
 
-use super::{LIST_BYTES_MAX, address};
-use crate::llm::http;
-use crate::llm::spec::{NamedModel, Provider};
+use super::http;
+use super::spec::{NamedModel, Provider};
 use parlor_model::TokenPrice;
 use serde_json::Value;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;
 
+/// Maximum size of a model list, in bytes.
+pub(super) const LIST_BYTES_MAX: usize = 8 << 20;
 /// Short, because someone is waiting for a line.
 const LIST_TIME_MAX: Duration = Duration::from_secs(5);
 /// Prices and parameters change rarely.
@@ -22,7 +23,7 @@ const UNREADABLE_FOR: Duration = Duration::from_secs(60);
 
 /// Caches a model's entry in its server's list.
 #[derive(Default)]
-pub(in crate::llm) struct ListEntry {
+pub(super) struct ListEntry {
     latest: Mutex<Option<ListReading>>,
 }
 
@@ -37,7 +38,7 @@ struct ListReading {
 impl ListEntry {
     /// Returns the entry, or null if there is none. The list is read again once it is older than `age_max`. If that
     /// fails, the old entry stays.
-    pub(in crate::llm) async fn get(
+    pub(super) async fn get(
         &self,
         model: &NamedModel,
         http: &reqwest::Client,
@@ -53,8 +54,8 @@ impl ListEntry {
         }
 
         let began = Instant::now();
-        let request = http.get(address(model)).timeout(LIST_TIME_MAX);
-        let list = http::json::<Value>(request, LIST_BYTES_MAX).await;
+        let request = http.get(format!("{}/models", model.base()));
+        let list = http::json::<Value>(request.timeout(LIST_TIME_MAX), LIST_BYTES_MAX).await;
         let failures = match &list {
             Ok(_) => 0,
             Err(_) if began.elapsed() > SLOW_FAILURE => FAILURES_MAX,
@@ -73,7 +74,7 @@ impl ListEntry {
     }
 
     /// The price in US dollars, if the list has one.
-    pub(in crate::llm) async fn price(
+    pub(super) async fn price(
         &self,
         model: &NamedModel,
         http: &reqwest::Client,
@@ -108,7 +109,7 @@ impl ListReading {
 }
 
 /// Finds a model by its name or an alias. A server with only one model serves it under any name.
-pub(in crate::llm) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
+pub(super) fn entry_of<'a>(list: &'a Value, name: &str) -> Option<&'a Value> {
     match list.get("data").unwrap_or(list).as_array()?.as_slice() {
         [only] => Some(only),
         all => all
