@@ -6,6 +6,7 @@ mod naming;
 mod network;
 mod reader;
 mod records;
+mod rows;
 mod values;
 mod write_table;
 

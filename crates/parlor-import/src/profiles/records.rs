@@ -1,13 +1,13 @@
 //! Parses a profiles file, table or JSON, into rows under headings.
 
 use super::fields::ProfileLayout;
+use super::rows::{SEPARATORS, rows};
 use super::{LineFinding, ProfileRecord, write_table};
-use crate::network::{csv_reader, is_space_or_invisible};
+use crate::network::is_space_or_invisible;
 use indexmap::IndexSet;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-pub(super) const SEPARATORS: [u8; 4] = *b"|\t;,";
 /// Limits how many rows may precede the headings.
 const TITLE_ROWS_MAX: usize = 20;
 /// Maximum number of distinct keys read from a JSON file.
@@ -55,23 +55,6 @@ pub(super) fn read(text: &str) -> (ProfileTable, Vec<LineFinding>) {
 
 fn is_remark(line: &str) -> bool {
     line.is_empty() || line.starts_with('#') || line.starts_with("//")
-}
-
-pub(super) fn rows(text: &str, separator: u8) -> impl Iterator<Item = ProfileRecord> {
-    let records = csv_reader(text, separator).into_records();
-    let rows = records.map_while(Result::ok).map(move |row| {
-        // The reader reports the position before any empty lines that it skipped.
-        let (line, byte) = row.position().map_or((1, 0), |at| (at.line(), at.byte()));
-        let rest = text.as_bytes().get(byte as usize..).unwrap_or_default();
-        ProfileRecord {
-            line: line as usize + rest.iter().take_while(|byte| **byte == b'\n').count(),
-            cells: row
-                .iter()
-                .map(|cell| cell.trim_matches(is_space_or_invisible).to_owned())
-                .collect(),
-        }
-    });
-    rows.filter(|row| row.cells.iter().any(|cell| !cell.is_empty()))
 }
 
 /// Removes spaces between a separator and a quote, which would make the quote part of the cell.

@@ -3,7 +3,7 @@
 
 use super::ProfileRecord;
 use super::fields::ProfileLayout;
-use super::records::{SEPARATORS, rows};
+use super::rows::{SEPARATORS, rows};
 use crate::network::cells::is_digits;
 use foldhash::HashSet;
 use std::borrow::Cow;
