@@ -19,6 +19,7 @@
 //! From format 17 on vera has a chat with a summary, dates and an earlier persona, and has restored one of two answers.
 //! From format 18 on wanda has an imported chat with a hidden line, and a greeting that shows the time in her zone.
 //! From format 19 on xenia has made her chat a story, and a model has noticed a danger in the second of her two lines.
+//! From format 20 on yara has imported a chat of two lines without summaries.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -89,6 +90,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     }
     if number_of(format) >= 19 {
         xenias_story_and_alarm_are_kept(&api).await;
+    }
+    if number_of(format) >= 20 {
+        yaras_import_stays_without_summaries(&api, dir).await;
     }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
@@ -298,6 +302,18 @@ async fn xenias_story_and_alarm_are_kept(api: &Api) {
         lines[0]["help"].is_null() && lines[2]["help"].is_string(),
         "{lines}"
     );
+}
+
+async fn yaras_import_stays_without_summaries(api: &Api, dir: &TempDir) {
+    let yara = signed_in(api, "yara").await;
+    let chat = &yara.get(api, "/me/sessions").await.expect(200)["items"][0];
+    let path = format!("/me/sessions/{}/messages", text(&chat["id"]));
+    let lines = &yara.get(api, &path).await.expect(200)["items"];
+    assert_eq!(lines[0]["content"], "I mend nets.");
+
+    let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
+    let count = "SELECT count(*) FROM session_lines WHERE changes ->> 'skips_summaries'";
+    assert_eq!(store.query_row(count, [], |row| row.get(0)), Ok(2));
 }
 
 async fn nils_is_known(api: &Api) {
