@@ -79,6 +79,12 @@ async fn an_answer_has_the_length_that_was_set_however_much_the_model_reasons() 
             assert_eq!(answer["truncated"], true, "{thought}: {answer}");
         }
         assert_eq!(answer_limits(&chat), limits);
+
+        let usage = chat.api.get("/api/usage").await.expect(200).to_string();
+        assert!(
+            !usage.contains("garbage"),
+            "a second try is no failure: {usage}"
+        );
     }
 }
 

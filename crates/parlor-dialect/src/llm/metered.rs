@@ -194,6 +194,7 @@ impl Model for MeteredModel {
             counting: None,
             price,
             tokens_in,
+            usual_reasoning: request.room.needed.into(),
             progress: sink.is_some().then_some(&progress),
         };
 
@@ -275,6 +276,8 @@ struct MeteredCall<'a> {
     /// The price when the call began.
     price: Option<TokenPrice>,
     tokens_in: u64,
+    /// What the model is expected to spend on reasoning, which an abandoned call is charged for.
+    usual_reasoning: u64,
     progress: Option<&'a PartialReply>,
 }
 
@@ -290,8 +293,13 @@ impl MeteredCall<'_> {
                 (u64::from(completion.attempts).max(1), completion.spent)
             }
             Err(error) => {
-                metered.failed(ticket.day, error.kind.as_str());
-                metered.meter.note_failure(metered.name(), error);
+                // A try that is followed by one with more room is nothing for the operator to mend.
+                if error.next_room.is_some() {
+                    metered.discarded();
+                } else {
+                    metered.failed(ticket.day, error.kind.as_str());
+                    metered.meter.note_failure(metered.name(), error);
+                }
                 let calls = u64::from(error.requests).min(ticket.calls);
                 (calls, error.spent)
             }
@@ -336,7 +344,11 @@ impl Drop for MeteredCall<'_> {
             let requests = progress.requests.load(Ordering::Relaxed);
             (requests, progress.tokens.load(Ordering::Relaxed))
         });
-        let tokens = TokenCount::new(self.tokens_in * calls, tokens_out);
+        let reasoning = self.usual_reasoning * calls;
+        let tokens = TokenCount {
+            reasoning,
+            ..TokenCount::new(self.tokens_in * calls, tokens_out + reasoning)
+        };
         self.charge(ticket.day, calls, tokens);
         self.metered.failed(ticket.day, "given_up");
         match self.progress {

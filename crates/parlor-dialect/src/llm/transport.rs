@@ -228,7 +228,10 @@ impl Transport {
                     failure.error.kind = ModelFault::ServerError;
                 }
 
-                let reasoning = plan.room_tokens().min(request.room.needed);
+                let reasoning = match failure.error.kind {
+                    ModelFault::Timeout => plan.room_tokens(),
+                    _ => plan.room_tokens().min(request.room.needed),
+                };
                 let usual = TokenCount::new(plan.prompt_tokens as u64, reasoning.into());
                 let presumed = failure.is_processed.then_some(usual);
                 failure.error.spent = tokens.or(presumed).unwrap_or_default();

@@ -71,7 +71,7 @@ pub(in crate::llm) fn summary_request(
              between them. Keep what is known, add what is new, invent nothing. Write in the language of the chat."
         ),
         turns: vec![PromptTurn::new(TurnRole::User, asked)],
-        tokens_out_max: limits.reply_tokens_max,
+        tokens_out_max: limits.reply_tokens_max.max(SUMMARY_TOKENS_MAX as u32),
         kind: CallKind::Summary,
         ..ModelRequest::default()
     }

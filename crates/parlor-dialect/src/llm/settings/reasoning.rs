@@ -28,8 +28,13 @@ pub(in crate::llm) struct ReplySizes {
 }
 
 impl ReplySizes {
+    /// The most reasoning that leaves enough of the limit for the reply.
+    fn tolerated(self) -> u32 {
+        self.room.saturating_add(self.limit / TOLERATED_SHARE)
+    }
+
     fn is_crowded(self) -> bool {
-        self.reasoned > Some(self.room.saturating_add(self.limit / TOLERATED_SHARE))
+        self.reasoned > Some(self.tolerated())
     }
 }
 
@@ -44,8 +49,6 @@ pub(in crate::llm) struct ReasoningOutlook {
 pub(in crate::llm) struct ReasoningLessons {
     kind: CallKind,
     room: ReasoningRoom,
-    /// The reasoning tokens of the latest reply that had a count of them.
-    latest: Option<u32>,
     has_reasoned: bool,
     reasons_at_length: bool,
     /// It has used its room to go on talking, and has never reasoned.
@@ -59,7 +62,6 @@ impl ReasoningLessons {
         Self {
             kind,
             room: kind.first_room(),
-            latest: None,
             has_reasoned: false,
             reasons_at_length: false,
             rambles: false,
@@ -106,23 +108,28 @@ impl ReasoningLessons {
         self.reasons_at_length = true;
     }
 
-    /// The reasoning tokens to charge for a reply that was ended before the provider could report them.
+    /// The reasoning tokens to charge for a reply that was ended before the provider could report them. Reasoning varies
+    /// too much for earlier replies to tell, so this is as much as would have gone unnoticed.
     pub(in crate::llm) fn presumed_tokens(&self, sizes: ReplySizes) -> u32 {
-        let unmeasured = if self.has_reasoned { sizes.room } else { 0 };
-        let presumed = self.latest.unwrap_or(unmeasured);
-        presumed.min(sizes.room.saturating_add(sizes.limit))
+        if self.has_reasoned {
+            sizes.tolerated()
+        } else {
+            0
+        }
     }
 
     /// Learns from a reply that has text or calls.
     pub(in crate::llm) fn replied(&mut self, sizes: ReplySizes) {
         if let Some(reasoned) = sizes.reasoned {
-            self.latest = Some(reasoned);
             self.has_reasoned |= reasoned > 0;
             self.reasons_at_length |= reasoned > THOUGHT_TOKENS_MANY;
             if sizes.is_crowded() {
                 self.grow(sizes);
             }
-            self.room.needed = reasoned.min(self.room.tokens);
+
+            // One easy reply doesn't show that the next will be easy.
+            let remembered = self.room.needed / 4 * 3;
+            self.room.needed = reasoned.max(remembered).min(self.room.tokens);
         }
 
         if !self.has_reasoned && sizes.spoken > sizes.limit.saturating_add(RAMBLING_TOKENS) {
@@ -140,11 +147,10 @@ impl ReasoningLessons {
     /// Records that the model ran out of tokens. Returns the room for a second try, if there can be more than it had.
     pub(in crate::llm) fn ran_out(&mut self, sizes: ReplySizes) -> Option<ReasoningRoom> {
         let had = sizes.limit.saturating_add(sizes.room);
-        self.latest = None;
         self.has_reasoned |= sizes.reasoned != Some(0);
         self.reasons_at_length |= sizes.reasoned > Some(THOUGHT_TOKENS_MANY);
         self.grow(sizes);
-        self.room.needed = had.min(self.room.tokens);
+        self.room.needed = had.max(self.room.needed).min(self.room.tokens);
 
         let second = ReasoningRoom {
             tokens: self.room.tokens,

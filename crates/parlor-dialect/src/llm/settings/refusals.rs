@@ -18,6 +18,7 @@ struct RequestProfile {
     has_tools: bool,
     sampling: Sampling,
     stop: Vec<String>,
+    fixed_effort: Option<ReasoningEffort>,
     client_effort: Option<String>,
     seed: Option<i64>,
 }
@@ -29,6 +30,7 @@ impl RequestProfile {
             has_tools: !request.form.tools.is_empty(),
             sampling: request.sampling,
             stop: request.stop.clone(),
+            fixed_effort: request.fixed_effort,
             client_effort: request.client_effort.clone(),
             seed: request.seed,
         }

@@ -8,9 +8,10 @@ use crate::llm::clean::{is_all_thought, without_reasoning};
 /// The usual size of a token. An estimate that errs on the high side would cut answers well short of their limit.
 const USUAL_TOKEN_BYTES: usize = 4;
 /// How long the rest of an answer is still read, because the provider reports its tokens only at the end.
-const READ_ON_FOR: Duration = Duration::from_secs(1);
+const READ_ON_FOR: Duration = Duration::from_secs(5);
 
 pub(super) struct AnswerLimit {
+    tokens_max: u32,
     bytes_max: usize,
     /// The model's replies begin with reasoning that has only an end marker.
     begins_with_thoughts: bool,
@@ -29,6 +30,7 @@ impl AnswerLimit {
     pub(super) fn new(tokens_max: u32, begins_with_thoughts: bool) -> Self {
         let bytes_max = tokens_max as usize * USUAL_TOKEN_BYTES;
         Self {
+            tokens_max,
             bytes_max,
             begins_with_thoughts,
             safe_bytes: bytes_max,
@@ -50,7 +52,7 @@ impl AnswerLimit {
             false => without_reasoning(text).len(),
         };
         if spoken <= self.bytes_max {
-            self.safe_bytes = text.len() + self.bytes_max - spoken;
+            self.safe_bytes = text.len().saturating_add(self.bytes_max - spoken);
             return &text[start..];
         }
 
@@ -59,6 +61,24 @@ impl AnswerLimit {
         let kept = kept.rfind(' ').map_or(kept, |space| &kept[..space]);
         self.reached = Some((start + kept.len(), Instant::now()));
         kept
+    }
+
+    /// Corrects the limit by the provider's count of the tokens that the whole `text` says. Returns what that adds to the
+    /// answer, which is nothing if the tokens are smaller than usual, because the answer has been shown already.
+    pub(super) fn recount<'t>(&mut self, text: &'t str, spoken_tokens: u64) -> &'t str {
+        let Some(end) = self.end().filter(|_| spoken_tokens > 0) else {
+            return "";
+        };
+        let spoken_bytes = without_reasoning(text).len() as u64;
+        let bytes_max = spoken_bytes * u64::from(self.tokens_max) / spoken_tokens;
+        let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
+        if bytes_max <= self.bytes_max {
+            return "";
+        }
+
+        self.bytes_max = bytes_max;
+        self.reached = None;
+        self.admit(text, end)
     }
 
     /// Where the answer ends in the reply's text, if the text is longer.

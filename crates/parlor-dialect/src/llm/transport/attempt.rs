@@ -19,7 +19,7 @@ use super::tokens_reported::TokensReported;
 use crate::llm::fault::{
     Clue, ErrorContext, FELL_SILENT, NOT_JSON, RequestFailure, TOO_SLOW, UNREADABLE,
 };
-use crate::llm::model::{ModelFault, ReplySink};
+use crate::llm::model::{ModelFault, ReplySink, reborrowed};
 use crate::llm::queue::CallSlot;
 use crate::llm::settings::RequestSetting;
 use crate::llm::spec::Provider;
@@ -103,17 +103,28 @@ impl<'a> ModelAttempt<'a> {
         sink: Option<&mut dyn ReplySink>,
     ) -> Result<bool, RequestFailure> {
         let is_ollama = self.transport.model.provider() == Provider::Ollama;
-        let (streamed_to, whole_to) = if self.plan.has(RequestSetting::Stream) {
+        let (mut streamed_to, whole_to) = if self.plan.has(RequestSetting::Stream) {
             (sink, None)
         } else {
             (None, sink)
         };
 
-        let ending = match streamed_to {
+        let ending = match reborrowed(&mut streamed_to) {
             sink if is_ollama => self.ask_ollama(sink).await,
             Some(sink) => self.stream(sink).await,
             None => self.ask().await,
         };
+
+        if let Some(limit) = self
+            .answer_limit
+            .as_mut()
+            .filter(|limit| limit.end().is_some())
+        {
+            let more = limit.recount(&self.incoming.text, self.incoming.reported_spoken_tokens());
+            if let Some(sink) = streamed_to.filter(|_| !more.is_empty()) {
+                let _ = sink.take(more);
+            }
+        }
 
         // Whatever happens after the answer has reached its limit no longer matters.
         let is_cut = self.answer_end().is_none() && self.judge(ending)?;

@@ -49,6 +49,14 @@ impl IncomingReply {
         self.used_up == 0 && self.watch.lock().facts().stop.is_none()
     }
 
+    /// The tokens of a finished reply without its reasoning, or zero if the provider has not reported them.
+    pub(super) fn reported_spoken_tokens(&self) -> u64 {
+        let mut watch = self.watch.lock();
+        let facts = watch.facts();
+        let tokens = facts.stop.as_ref().map(|_| facts.tokens.count());
+        tokens.map_or(0, |tokens| tokens.written.saturating_sub(tokens.reasoning))
+    }
+
     pub(super) fn add_other(&mut self, bytes: usize) {
         self.other_bytes += bytes;
     }

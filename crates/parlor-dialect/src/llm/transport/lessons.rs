@@ -67,7 +67,7 @@ impl Transport {
     fn log_change(&self, kind: CallKind, lessons: &ReasoningLessons, before: ReasoningOutlook) {
         let now = lessons.outlook();
         if now != before {
-            tracing::info!(
+            tracing::warn!(
                 model = self.name,
                 call.kind = ?kind,
                 room_tokens = now.room_tokens,
@@ -133,8 +133,13 @@ impl Transport {
             return NextAttempt::WithAmendedRequest;
         }
 
-        let Some(refused) = settings.refuse(&plan.request, complaint, &plan.settings, provider)
-        else {
+        // OpenAI refuses the limit's old name by pointing to the new one. The room is then not to blame.
+        let wants_new_name =
+            plan.has(RequestSetting::MaxTokens) && said.contains("max_completion_tokens");
+        let mut suspects = plan.settings.clone();
+        suspects.retain(|setting| !wants_new_name || *setting != RequestSetting::Room);
+
+        let Some(refused) = settings.refuse(&plan.request, complaint, &suspects, provider) else {
             return NextAttempt::AfterBackoff;
         };
         tracing::info!(

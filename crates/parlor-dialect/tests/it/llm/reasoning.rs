@@ -328,7 +328,45 @@ async fn an_answer_cannot_use_its_room_to_go_on_talking() {
 }
 
 #[tokio::test]
-async fn an_answer_that_is_not_read_to_its_end_is_charged_for_the_usual_reasoning() {
+async fn an_answer_of_long_tokens_gets_its_limit_by_the_providers_count() {
+    let provider = reasoning_for(100, RunningOut::Empty).await;
+    let model = client(&provider, Provider::OpenAi, &options());
+    for (words, kept) in [(50, 50), (500, 60)] {
+        provider.reply_with(move |_| "однажды ".repeat(words));
+        let mut watcher = Watcher::default();
+
+        let reply = model
+            .complete(&roomy_answer(), Some(&mut watcher))
+            .await
+            .unwrap();
+
+        assert_eq!(watcher.0.concat(), reply.text);
+        assert_eq!(reply.text.split_whitespace().count(), kept);
+        assert_eq!(reply.is_cut, kept < words);
+    }
+}
+
+#[tokio::test]
+async fn a_refusal_of_the_limits_old_name_does_not_cost_the_room() {
+    let provider = reasoning_for(500, RunningOut::Empty).await;
+    provider.fail_where(|asked| {
+        let message = "Unsupported parameter: 'max_tokens' is not supported with this model. Use \
+                       'max_completion_tokens' instead.";
+        let error = json!({"error": {"message": message, "param": "max_tokens"}});
+        asked
+            .body
+            .get("max_tokens")
+            .map(|_| Fault::Says(400, error))
+    });
+    let model = client(&provider, Provider::OpenAi, &options());
+
+    call(&*model, &of_kind(CallKind::Question)).await.unwrap();
+
+    assert_eq!(limits_sent(&provider), [1_084, 1_084]);
+}
+
+#[tokio::test]
+async fn an_answer_that_is_not_read_to_its_end_is_charged_for_all_its_room() {
     let provider = reasoning_for(300, RunningOut::Empty).await;
     let model = client(&provider, Provider::OpenAi, &options());
     model.complete(&roomy_answer(), None).await.unwrap();
@@ -339,7 +377,7 @@ async fn an_answer_that_is_not_read_to_its_end_is_charged_for_the_usual_reasonin
         .await;
 
     let tokens = reply.unwrap().tokens;
-    assert_eq!((tokens.reasoning, tokens.written), (300, 370));
+    assert_eq!((tokens.reasoning, tokens.written), (1_020, 1_090));
 }
 
 #[tokio::test]
