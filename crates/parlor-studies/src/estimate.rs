@@ -162,12 +162,12 @@ fn print_forecast(forecast: &CallForecast, is_priced: bool) -> anyhow::Result<()
     say(&format!("calls       {calls}"))?;
     say(&format!("tokens in   {read} ({read_each} a call)"))?;
     say(&format!(
-        "tokens out  {written} without reasoning, at most {written_max} with it"
+        "tokens out  {written} without reasoning, {written_max} if every reply fills its first room for reasoning"
     ))?;
 
     if is_priced {
         say(&format!(
-            "money       {:.4}, at most {:.4} with the longest replies and reasoning",
+            "money       {:.4} without reasoning, {:.4} with that room filled",
             likely.cost, most.cost
         ))?;
     } else {

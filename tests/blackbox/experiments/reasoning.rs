@@ -26,7 +26,7 @@ fn tokens_of(summary: &Value) -> u64 {
 
 #[tokio::test]
 async fn every_reply_has_the_default_effort_and_none_is_lost_to_reasoning() {
-    for (thought, has_run_out) in [(400, false), (5_000, true)] {
+    for (thought, first_tries_lost) in [(400, 0), (5_000, 1)] {
         let town = surveyed_town(thought).await;
 
         let asked = &town.summary(&[]).await["asked"];
@@ -38,10 +38,9 @@ async fn every_reply_has_the_default_effort_and_none_is_lost_to_reasoning() {
                 .all(|one| one.body.get("reasoning_effort").is_none())
         );
         let [calls, ran_out] = ["calls", "ran_out"].map(|key| asked[key].as_u64().unwrap());
-        assert_eq!(
-            (calls + ran_out, ran_out > 0),
-            (town.model.count(), has_run_out)
-        );
+        assert_eq!(calls + ran_out, town.model.count());
+        // Each of the two conditions may find out for itself.
+        assert!((first_tries_lost..=2 * first_tries_lost).contains(&ran_out));
         assert!(!town.text("town/answers.csv").contains("unreadable"));
         assert_eq!(
             town.manifest("town")["calls"][0]["reasoning_effort"],
@@ -72,11 +71,11 @@ async fn the_researchers_efforts_are_sent_and_reported_or_the_run_stops() {
         assert_eq!(2 * sent.count(), requests.len());
         let calls = &town.manifest("town")["conditions"][condition]["calls"];
         assert_eq!(calls[0]["reasoning_effort"], effort);
-        assert!(
-            town.text("town/report.html")
-                .contains(&format!("reasoning effort {effort}"))
-        );
     }
+    assert!(
+        town.text("town/report.html")
+            .contains("reasoning efforts none and high")
+    );
 
     town.model.fail_where(|asked| {
         let error = json!({"error": {"message": "'reasoning_effort' does not support 'none'"}});
@@ -129,4 +128,29 @@ async fn the_methods_claim_no_temperature_that_the_model_ignores() {
         }
         assert!(!report.contains("temperature 0 and temperature 1.5"));
     }
+}
+
+#[tokio::test]
+async fn tries_without_a_reply_still_count_after_a_resume() {
+    let town = surveyed_town(6_000).await;
+    let first = town.run(&["--max-tokens=5000"]).await;
+    assert_eq!((first.code, town.model.count()), (Some(1), 1));
+
+    let resumed = town.run(&["--max-tokens=4500", "--resume"]).await;
+    assert_eq!((resumed.code, town.model.count()), (Some(1), 1));
+    assert!(!resumed.err.contains("can't be read"), "{}", resumed.err);
+}
+
+#[tokio::test]
+async fn a_model_that_uses_up_the_largest_room_at_once_stops_the_run() {
+    let town = surveyed_town(100_000).await;
+
+    let ended = town.run(&["--threads=1"]).await;
+
+    assert_eq!((ended.code, town.model.count()), (Some(2), 3));
+    assert!(
+        ended.err.contains("a lower reasoning_effort"),
+        "{}",
+        ended.err
+    );
 }

@@ -12,7 +12,7 @@ mod odd;
 mod results;
 
 pub use missing::{IN_DOUBT, caveat, unusable_replies};
-pub use model_use::{ConditionModelUse, DEFAULT_EFFORT, PromptCuts, ReplyOrigin, effort_in_words};
+pub use model_use::{ConditionModelUse, DEFAULT_EFFORT, PromptCuts, ReplyOrigin, efforts_in_words};
 pub use odd::ModelDescription;
 
 use crate::comparison::Comparison;

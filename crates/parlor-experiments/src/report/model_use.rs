@@ -99,22 +99,37 @@ fn temperature_in_words(origin: &ReplyOrigin) -> String {
     }
 }
 
-/// Says which effort of reasoning a reply was asked for.
-pub fn effort_in_words(origin: &ReplyOrigin) -> String {
-    match origin.reasoning_effort.as_deref() {
-        Some(DEFAULT_EFFORT) => "the provider's default reasoning effort".to_owned(),
-        Some(level) => format!("reasoning effort {level}"),
-        None => "reasoning effort not recorded".to_owned(),
+/// Says which efforts of reasoning these replies were asked for; `None` if there are no replies.
+pub fn efforts_in_words<'a>(origins: impl Iterator<Item = &'a ReplyOrigin>) -> Option<String> {
+    let efforts: IndexSet<_> = origins
+        .map(|one| one.reasoning_effort.as_deref().unwrap_or("not recorded"))
+        .collect();
+    match Vec::from_iter(efforts).as_slice() {
+        [] => None,
+        [DEFAULT_EFFORT] => Some("the provider's default reasoning effort".to_owned()),
+        [only] => Some(format!("reasoning effort {only}")),
+        [earlier @ .., last] => Some(format!(
+            "reasoning efforts {} and {last}",
+            earlier.join(", ")
+        )),
     }
 }
 
 /// A clause for each temperature of the file that a model did not get, or ignores.
 pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) -> IndexSet<String> {
     let mut changes = IndexSet::new();
-    for (plan, used) in study.plans().zip(uses) {
+    for (condition, (plan, used)) in study.plans().zip(uses).enumerate() {
         let Some(wanted) = plan.thinking.temperature else {
             continue;
         };
+
+        // A model may take a temperature only at some efforts.
+        let mut all = uses.iter().flat_map(|one| &one.origins);
+        let place = match all.any(|one| one.temperature == Some(wanted)) {
+            true => format!(" with {}", condition_name(study, condition)),
+            false => String::new(),
+        };
+
         let origins = used.origins.iter();
         for origin in
             origins.filter(|one| one.temperature != Some(wanted) || one.temperature_ignored)
@@ -125,10 +140,10 @@ pub(super) fn changed_temperatures(study: &Study, uses: &[ConditionModelUse]) ->
                     format!("the file's temperature has no effect, because {model} ignores it")
                 }
                 Some(sent) => {
-                    format!("the file's temperature of {wanted} is sent to {model} as {sent}")
+                    format!("the file's temperature of {wanted} is sent to {model} as {sent}{place}")
                 }
                 None => format!(
-                    "the file's temperature of {wanted} is left out, because {model} refused it"
+                    "the file's temperature of {wanted} is left out{place}, because {model} refused it"
                 ),
             });
         }
@@ -236,12 +251,8 @@ fn settings_in_words(origins: &[&ReplyOrigin]) -> String {
         versions => format!("version {versions}"),
     };
     let temperatures = origins.iter().map(|one| temperature_in_words(one));
-    let efforts = origins.iter().map(|one| effort_in_words(one));
-    let mut parts = vec![
-        version,
-        joined(temperatures.collect()),
-        joined(efforts.collect()),
-    ];
+    let mut parts = vec![version, joined(temperatures.collect())];
+    parts.extend(efforts_in_words(origins.iter().copied()));
 
     let limits = origins.iter().filter_map(|one| one.tokens_out_max);
     parts.push(match limits.clone().min().zip(limits.max()) {

@@ -85,6 +85,14 @@ struct StoredReply<'a> {
     tokens_reasoning: u64,
 }
 
+/// A line of the file for a try that gave no reply. It is kept so that the caps count it after a resume.
+#[derive(Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+struct StoredTry {
+    no_reply_from: String,
+    tokens_in: u64,
+    tokens_out: u64,
+}
+
 /// Older versions recorded the settings that they wanted. The temperature that they sent follows from the provider,
 /// but the limit of the reply may have been any other. They also didn't record that a model ignores its temperature.
 fn as_sent(mut origin: ReplyOrigin) -> ReplyOrigin {
@@ -115,6 +123,7 @@ struct JournalFile {
     file: File,
     end: u64,
     entries: HashMap<ReplyKey, JournalEntry>,
+    wasted: Vec<StoredTry>,
     /// Calls and tokens per model at the time the file was read; cost is not included.
     spent: BTreeMap<String, ModelSpending>,
     /// Whether an older version, which also shortened tracked posts and questions, seems to have shortened a prompt.
@@ -127,6 +136,7 @@ impl JournalFile {
         let mut lines = BufReader::new(&file);
         let mut line = Vec::new();
         let mut entries = HashMap::new();
+        let mut wasted = Vec::new();
         let mut end = skip_bom(&mut lines).with_context(|| unreadable(&path))?;
         let mut damaged = 0;
         let mut has_old_cuts = false;
@@ -155,6 +165,10 @@ impl JournalFile {
                     length: line.len(),
                 };
                 entries.insert(ReplyKey(key), entry);
+            } else if let Ok(stored) = serde_json::from_slice::<StoredTry>(&line) {
+                let spent = spent.entry(stored.no_reply_from.clone()).or_default();
+                spent.tokens += TokenCount::new(stored.tokens_in, stored.tokens_out);
+                wasted.push(stored);
             } else {
                 damaged += 1;
             }
@@ -175,6 +189,7 @@ impl JournalFile {
             file,
             end,
             entries,
+            wasted,
             spent,
             has_old_cuts,
         })
@@ -199,17 +214,22 @@ impl JournalFile {
         reply: &str,
         line: &[u8],
     ) -> anyhow::Result<()> {
-        let written = self
-            .file_at(self.end)
-            .and_then(|mut file| file.write_all(line));
-        written.with_context(|| unwritable(&self.path))?;
         let entry = JournalEntry {
             origin,
             reply: reply.to_owned(),
             start: self.end,
             length: line.len(),
         };
+        self.write_line(line)?;
         self.entries.insert(key, entry);
+        Ok(())
+    }
+
+    fn write_line(&mut self, line: &[u8]) -> anyhow::Result<()> {
+        let written = self
+            .file_at(self.end)
+            .and_then(|mut file| file.write_all(line));
+        written.with_context(|| unwritable(&self.path))?;
         self.end += line.len() as u64;
         Ok(())
     }
@@ -330,12 +350,28 @@ impl ReplyJournal {
         own.append(key, origin, reply, &line)
     }
 
+    /// Records the tokens of a try that gave no reply, if it had any.
+    pub(super) fn add_wasted(&mut self, model: &str, tokens: TokenCount) -> anyhow::Result<()> {
+        let Some(own) = self.own.as_mut().filter(|_| tokens.total() > 0) else {
+            return Ok(());
+        };
+        let stored = StoredTry {
+            no_reply_from: model.to_owned(),
+            tokens_in: tokens.read,
+            tokens_out: tokens.written,
+        };
+        own.write_line((serde_json::to_string(&stored)? + "\n").as_bytes())?;
+        own.wasted.push(stored);
+        Ok(())
+    }
+
     /// Rewrites the file sorted by key, so that it doesn't depend on the order in which replies arrived. No replies
     /// can be added after this.
     pub(super) fn sort(&mut self) -> anyhow::Result<()> {
-        let Some(own) = self.own.take() else {
+        let Some(mut own) = self.own.take() else {
             return Ok(());
         };
+        own.wasted.sort_unstable();
         let mut entries: Vec<_> = own.entries.iter().collect();
         entries.sort_unstable_by_key(|(key, _)| **key);
         let next = own.path.with_extension("sorting");
@@ -344,6 +380,9 @@ impl ReplyJournal {
             entries
                 .iter()
                 .try_for_each(|(_, entry)| out.write_all(&own.line(entry)?))?;
+            for stored in &own.wasted {
+                writeln!(out, "{}", serde_json::to_string(stored)?)?;
+            }
             out.into_inner()?.sync_all()
         };
         write().with_context(|| unwritable(&next))?;

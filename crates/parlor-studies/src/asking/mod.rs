@@ -9,6 +9,7 @@ mod choice;
 pub(super) mod fit;
 mod foreseen;
 mod journal;
+mod ledger;
 mod model_call;
 pub(super) mod page;
 pub(super) mod prompt;
@@ -25,56 +26,19 @@ use super::stop::{StopReason, StopSignal};
 use choice::ChosenModel;
 use futures::{StreamExt, stream};
 use journal::PERSON;
-use model_call::{FreshReply, ask_model};
+use ledger::{CallAdmission, CallLedger, PlannedCall};
+use model_call::{AfterTry, FreshReply, WastedTry, ask_model};
 use page::ParticipantPage;
 use parking_lot::Mutex;
 use parlor_dialect::llm::model::ReasoningRoom;
 use parlor_experiments::questions::{CrowdAnswer, CrowdQuestion};
-use parlor_experiments::report::{ConditionModelUse, effort_in_words};
+use parlor_experiments::report::{ConditionModelUse, efforts_in_words};
 use parlor_model::text::grouped;
 use prompt::CrowdPrompt;
 use serde_json::{Value, json};
-use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, Semaphore};
-
-/// The bookkeeping of calls, under one lock so that nothing is asked twice and the caps hold.
-#[derive(Default)]
-struct CallLedger {
-    journal: ReplyJournal,
-    in_flight: HashSet<ReplyKey>,
-    /// The most that the calls in flight may cost.
-    reserved: ModelSpending,
-    /// What this process has spent.
-    asked: ModelSpending,
-    reused: u64,
-    /// The tries that ran out of tokens, and were made again with more room.
-    ran_out: u64,
-    /// One for each condition.
-    uses: Vec<ConditionModelUse>,
-}
-
-impl CallLedger {
-    fn note_use(&mut self, condition: usize, prompt: &CrowdPrompt, key: &ReplyKey) {
-        let used = &mut self.uses[condition];
-        used.cuts += prompt.cuts;
-        if let Some(origin) = self.journal.origin(key)
-            && !used.origins.contains(origin)
-        {
-            used.origins.push(origin.clone());
-        }
-    }
-}
-
-/// What a call may cost. A person's answer costs nothing.
-#[derive(Clone, Copy, Default)]
-struct CallCost {
-    /// With as much reasoning as the model is expected to need.
-    expected: ModelSpending,
-    /// With all of its room for reasoning.
-    most: ModelSpending,
-}
 
 enum CallVerdict {
     Stored(String),
@@ -89,8 +53,6 @@ pub(super) struct AnswerService {
     pub(super) choice: StudyModels,
     pub(super) stop: StopSignal,
     page: Option<Arc<ParticipantPage>>,
-    /// The cost of the replies that existed at the start.
-    earlier: ModelSpending,
     ledger: Mutex<CallLedger>,
     call_ended: Notify,
     slots: Semaphore,
@@ -134,13 +96,9 @@ impl AnswerService {
         stop: StopSignal,
     ) -> Self {
         journal.note_old_cuts();
+        let earlier = choice.spent(&journal);
         Self {
-            earlier: choice.spent(&journal),
-            ledger: Mutex::new(CallLedger {
-                journal,
-                uses: vec![ConditionModelUse::default(); choice.conditions()],
-                ..CallLedger::default()
-            }),
+            ledger: Mutex::new(CallLedger::new(journal, earlier, choice.conditions())),
             call_ended: Notify::new(),
             slots: Semaphore::new(choice.concurrency_max),
             runtime: Handle::current(),
@@ -164,13 +122,16 @@ impl AnswerService {
     /// The reply to a question; `None` after a stop.
     async fn reply(&self, condition: usize, question: &CrowdQuestion) -> Option<String> {
         let (model, prompt, key) = self.choice.prepare(condition, question);
-        let text = self.stored_or_asked(question, model, &prompt, key).await?;
+        let text = self
+            .stored_or_asked(condition, question, model, &prompt, key)
+            .await?;
         self.ledger.lock().note_use(condition, &prompt, &key);
         Some(text)
     }
 
     async fn stored_or_asked(
         &self,
+        condition: usize,
         question: &CrowdQuestion,
         model: &ChosenModel,
         prompt: &CrowdPrompt,
@@ -184,61 +145,32 @@ impl AnswerService {
         }
 
         let mut second_room = None;
-        let mut discarded = ModelSpending::default();
         loop {
             let call_ended = self.call_ended.notified();
             let room = second_room.unwrap_or_else(|| model.room());
-            let cost = match question.participant {
-                Some(_) => CallCost::default(),
-                None => CallCost {
+            let call = match question.participant {
+                Some(_) => PlannedCall::default(),
+                None => PlannedCall {
+                    condition,
                     expected: model.spending_max(prompt, room.needed),
                     most: model.spending_max(prompt, room.tokens),
                 },
             };
-            match self.verdict(key, cost) {
+            match self.verdict(key, call) {
                 CallVerdict::Stored(text) => return Some(text),
                 CallVerdict::Stop => return None,
-                CallVerdict::Wait => {
-                    call_ended.await;
-                    continue;
+                CallVerdict::Wait => call_ended.await,
+                CallVerdict::Ask => {
+                    match self.ask(condition, question, model, prompt, room).await {
+                        Ok(reply) => return Some(self.keep_reply(key, question, prompt, reply)),
+                        Err(wasted) => second_room = Some(self.count_wasted(key, model, wasted)?),
+                    }
                 }
-                CallVerdict::Ask => {}
             }
-
-            let reply = self.ask(question, model, prompt, room).await;
-            let mut ledger = self.ledger.lock();
-            ledger.in_flight.remove(&key);
-            ledger.reserved -= cost.most;
-            self.call_ended.notify_waiters();
-
-            // The cap on calls counts replies, so a try that ran out of tokens adds only its tokens.
-            let mut reply = reply?;
-            if reply.next_room.is_some() {
-                reply.spending.calls = 0;
-                ledger.asked += reply.spending;
-                ledger.ran_out += 1;
-                discarded += reply.spending;
-                second_room = reply.next_room;
-                continue;
-            }
-
-            ledger.asked += reply.spending;
-            reply.spending += discarded;
-            let seed = self.choice.seed_of(question);
-            let stored =
-                ledger
-                    .journal
-                    .add(key, seed, reply.origin, prompt, &reply.text, reply.spending);
-            if let Err(error) = stored {
-                self.stop.give(StopReason::Failure(format!("{error:#}")));
-            }
-            return Some(reply.text);
         }
     }
 
-    /// A call goes beside others only if the caps can pay for the most that it may cost. Alone, it goes if they can pay
-    /// for what it is expected to cost, so only the last call can exceed a cap.
-    fn verdict(&self, key: ReplyKey, cost: CallCost) -> CallVerdict {
+    fn verdict(&self, key: ReplyKey, call: PlannedCall) -> CallVerdict {
         let mut ledger = self.ledger.lock();
         match ledger.journal.take(&key) {
             Ok(Some(text)) => {
@@ -246,67 +178,103 @@ impl AnswerService {
                 return CallVerdict::Stored(text);
             }
             Ok(None) => {}
-            Err(error) => self.stop.give(StopReason::Failure(format!("{error:#}"))),
+            Err(error) => self.fail(&error),
         }
 
         if self.is_stopped() {
             return CallVerdict::Stop;
         }
-
-        let mut whole = self.earlier;
-        let own = if ledger.reserved.calls > 0 {
-            cost.most
-        } else {
-            cost.expected
-        };
-        for part in [ledger.asked, ledger.reserved, own] {
-            whole += part;
-        }
-        let exceeded = self.choice.caps.exceeded_by(whole);
-        match exceeded.filter(|_| own.calls > 0) {
-            _ if ledger.in_flight.contains(&key) => CallVerdict::Wait,
-            // Calls in flight usually cost less than was reserved for them.
-            Some(_) if ledger.reserved.calls > 0 => CallVerdict::Wait,
-            Some(cap) => {
+        match ledger.admit(key, call, &self.choice.caps) {
+            CallAdmission::Admitted => CallVerdict::Ask,
+            CallAdmission::Wait => CallVerdict::Wait,
+            CallAdmission::OverCap(cap) => {
                 self.stop.give(StopReason::Cap(cap));
                 CallVerdict::Stop
-            }
-            None => {
-                ledger.in_flight.insert(key);
-                ledger.reserved += cost.most;
-                CallVerdict::Ask
             }
         }
     }
 
-    /// Asks the participant or the model. Returns `None` after a stop, which any failure of the model causes.
+    /// Asks the participant or the model.
     async fn ask(
         &self,
+        condition: usize,
         question: &CrowdQuestion,
         model: &ChosenModel,
         prompt: &CrowdPrompt,
         room: ReasoningRoom,
-    ) -> Option<FreshReply> {
+    ) -> Result<FreshReply, WastedTry> {
         if let Some(page) = question.participant.and(self.page.as_ref()) {
-            let text = page.ask(question, &self.stop).await?;
-            return Some(FreshReply::by(PERSON, text));
+            let text = page.ask(question, &self.stop).await;
+            return Ok(FreshReply::by(PERSON, text.ok_or_else(WastedTry::stopped)?));
         }
 
-        let _slot = self.slots.acquire().await.ok()?;
-        if self.is_stopped() {
-            return None;
+        let slot = self.slots.acquire().await;
+        if slot.is_err() || self.is_stopped() {
+            return Err(WastedTry::stopped());
         }
-        let reply = ask_model(model, prompt, room, &self.stop).await;
-        reply
-            .map_err(|why| self.stop.give(StopReason::Failure(why)))
-            .ok()
+        let is_first = !self.ledger.lock().is_proven(condition);
+        ask_model(model, prompt, room, is_first, &self.stop).await
     }
 
-    /// The efforts of reasoning with which the replies that were used have been asked for.
-    fn efforts(&self) -> BTreeSet<String> {
-        let ledger = self.ledger.lock();
-        let origins = ledger.uses.iter().flat_map(|used| &used.origins);
-        origins.map(effort_in_words).collect()
+    /// Stores a reply, and returns its text.
+    fn keep_reply(
+        &self,
+        key: ReplyKey,
+        question: &CrowdQuestion,
+        prompt: &CrowdPrompt,
+        reply: FreshReply,
+    ) -> String {
+        let FreshReply {
+            text,
+            spending,
+            origin,
+        } = reply;
+        let seed = self.choice.seed_of(question);
+        let mut ledger = self.ledger.lock();
+        ledger.settle(&key, spending);
+        if let Err(error) = ledger
+            .journal
+            .add(key, seed, origin, prompt, &text, spending)
+        {
+            self.fail(&error);
+        }
+        self.call_ended.notify_waiters();
+        text
+    }
+
+    /// Stores what a try without a reply has cost. Returns the room for the next try, or `None` if the study stops.
+    fn count_wasted(
+        &self,
+        key: ReplyKey,
+        model: &ChosenModel,
+        wasted: WastedTry,
+    ) -> Option<ReasoningRoom> {
+        // The cap on calls counts replies, so this adds only tokens.
+        let spending = ModelSpending {
+            calls: 0,
+            ..model.spending(wasted.tokens)
+        };
+        let mut ledger = self.ledger.lock();
+        ledger.settle(&key, spending);
+        if let Err(error) = ledger.journal.add_wasted(&model.name, wasted.tokens) {
+            self.fail(&error);
+        }
+
+        let room = match wasted.next {
+            AfterTry::AskAgain(room) => Some(room),
+            AfterTry::Fail(why) => {
+                self.stop.give(StopReason::Failure(why));
+                None
+            }
+            AfterTry::Stopped => None,
+        };
+        ledger.ran_out += u64::from(room.is_some());
+        self.call_ended.notify_waiters();
+        room
+    }
+
+    fn fail(&self, error: &anyhow::Error) {
+        self.stop.give(StopReason::Failure(format!("{error:#}")));
     }
 
     /// How models were used under each condition, in an order that doesn't depend on when their replies arrived.
@@ -355,8 +323,8 @@ impl AnswerService {
             ..
         } = *self.ledger.lock();
         let mut line = Some(self.choice.names().join(", ")).filter(|names| !names.is_empty())?;
-        let efforts = Vec::from_iter(self.efforts()).join(" and ");
-        if !efforts.is_empty() {
+        let uses = self.uses();
+        if let Some(efforts) = efforts_in_words(uses.iter().flat_map(|used| &used.origins)) {
             line += &format!(" ({efforts})");
         }
 

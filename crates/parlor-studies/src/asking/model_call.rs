@@ -7,15 +7,13 @@ use crate::stop::StopSignal;
 use parlor_dialect::llm::call::{Call, ModelAnswer};
 use parlor_dialect::llm::model::{ModelError, ModelFault, ModelRequest, ReasoningRoom};
 use parlor_experiments::report::{DEFAULT_EFFORT, ReplyOrigin};
-use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock};
+use parlor_model::{Clock, ReasoningEffort, Sampling, SystemClock, TokenCount};
 
 /// What a model or a person has replied.
 pub(super) struct FreshReply {
     pub(super) text: String,
     pub(super) spending: ModelSpending,
     pub(super) origin: ReplyOrigin,
-    /// Set if the model ran out of tokens. The reply then doesn't count, and is asked for again with this room.
-    pub(super) next_room: Option<ReasoningRoom>,
 }
 
 impl FreshReply {
@@ -30,22 +28,50 @@ impl FreshReply {
                 date: Some(SystemClock.now().date_naive().to_string()),
                 ..ReplyOrigin::default()
             },
-            next_room: None,
         }
     }
 }
 
-/// Asks the model. A withheld or empty reply counts as an empty text.
-///
-/// # Errors
-/// Says why the model can't be asked, which stops the study.
+/// A try that gave no reply.
+pub(super) struct WastedTry {
+    pub(super) tokens: TokenCount,
+    pub(super) next: AfterTry,
+}
+
+pub(super) enum AfterTry {
+    /// The model ran out of tokens, and gets this room.
+    AskAgain(ReasoningRoom),
+    /// The study stops for this reason.
+    Fail(String),
+    /// The study has stopped already.
+    Stopped,
+}
+
+impl WastedTry {
+    pub(super) fn stopped() -> Self {
+        Self {
+            tokens: TokenCount::default(),
+            next: AfterTry::Stopped,
+        }
+    }
+
+    fn failed(tokens: TokenCount, why: String) -> Self {
+        let next = AfterTry::Fail(why);
+        Self { tokens, next }
+    }
+}
+
+/// Asks the model. A withheld or empty reply counts as an empty text. So does one that uses up the largest room for
+/// reasoning, unless it `is_first` under its condition: all the others would then cost as much.
 pub(super) async fn ask_model(
     model: &ChosenModel,
     prompt: &CrowdPrompt,
     room: ReasoningRoom,
+    is_first: bool,
     stop: &StopSignal,
-) -> Result<FreshReply, String> {
-    let client = model.client.clone()?;
+) -> Result<FreshReply, WastedTry> {
+    let client = model.client.clone();
+    let client = client.map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
     let sampling = Sampling {
         temperature: model.thinking.temperature,
         ..Sampling::default()
@@ -65,6 +91,10 @@ pub(super) async fn ask_model(
         .await
     {
         Ok(answer) => answer,
+        Err(error) if is_first && has_used_up_all_room(&error) => {
+            let why = format!("{error}, or write a lower reasoning_effort under [thinking]");
+            return Err(WastedTry::failed(error.spent, why));
+        }
         Err(error) if matches!(error.kind, ModelFault::Refused | ModelFault::Garbage) => {
             ModelAnswer {
                 value: String::new(),
@@ -75,8 +105,17 @@ pub(super) async fn ask_model(
                 next_room: error.next_room.map(|room| *room),
             }
         }
-        Err(error) => return Err(with_remedy(&error, request.fixed_effort)),
+        Err(error) => {
+            let why = with_remedy(&error, request.fixed_effort);
+            return Err(WastedTry::failed(error.spent, why));
+        }
     };
+    if let Some(room) = answer.next_room {
+        return Err(WastedTry {
+            tokens: answer.spent,
+            next: AfterTry::AskAgain(room),
+        });
+    }
 
     let sent = answer.sent;
     let effort = sent.map(|sent| sent.effort.map_or(DEFAULT_EFFORT, ReasoningEffort::as_str));
@@ -92,9 +131,18 @@ pub(super) async fn ask_model(
             schema_sent: sent.map(|sent| sent.has_schema),
             ..reply.origin
         },
-        next_room: answer.next_room,
         text: reply.text,
     })
+}
+
+fn has_used_up_all_room(error: &ModelError) -> bool {
+    let limit = error
+        .sent
+        .as_ref()
+        .map(|sent| u64::from(sent.tokens_out_max));
+    error.kind == ModelFault::Garbage
+        && error.next_room.is_none()
+        && limit.is_some_and(|limit| error.spent.written >= limit)
 }
 
 fn with_remedy(error: &ModelError, effort: Option<ReasoningEffort>) -> String {
