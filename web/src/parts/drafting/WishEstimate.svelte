@@ -37,7 +37,7 @@
 
 <div class="estimate" role="status">
   {#if outcome.planned?.expected}
-    <p>{kindOf(outcome.planned)} Expect about {costOf(outcome.planned.expected)}, or twice that if replies can’t be used.</p>
+    <p>{kindOf(outcome.planned)} Expect about {costOf(outcome.planned.expected)}, or twice that if replies can’t be used. A model that reasons needs more.</p>
   {:else if outcome.error}
     <p class="editor-failure">{sentence(outcome.error)}</p>
     {#if outcome.error instanceof Refusal && outcome.error.code === 'no_model'}<ConnectButton />{/if}

@@ -17,6 +17,7 @@
   {:else if cost !== null}
     That costs about {inMoney(cost, currency)}, or {inMoney(cost * 100, currency)} for 100 answers, before any discount for caching.
   {/if}
+  A model that reasons writes more, which is not included.
 </p>
 
 <style>

@@ -31,7 +31,7 @@
     if (estimate === null) return calls;
     const { checkTokensIn, checkCost, currency } = estimate;
     const price = checkCost ? `, or about ${inMoney(checkCost * 100, currency)} for 100 lines` : '';
-    return `${calls} That is about ${checkTokensIn.toLocaleString('en')} tokens a line${price}.`;
+    return `${calls} That is about ${checkTokensIn.toLocaleString('en')} tokens a line${price}. A model that reasons needs more.`;
   });
 </script>
 

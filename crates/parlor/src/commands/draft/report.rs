@@ -28,7 +28,7 @@ pub(super) fn plan(status: &DraftStatus, model: &str) -> anyhow::Result<()> {
         ""
     };
     say(&format!(
-        "expected: about {}, or twice that if replies can't be used{unpriced}",
+        "expected: about {}, or twice that if replies can't be used, plus any reasoning{unpriced}",
         cost(expected)
     ))
 }
