@@ -4,7 +4,7 @@ use super::RowLayout;
 use super::builder::GraphBuilder;
 use super::cells::{is_missing, weight};
 use super::columns::{ColumnLayout, is_number, shown};
-use super::headings::placeholder_numbers;
+use super::headings::{PLAIN_WEIGHTS, placeholder_numbers, word};
 use super::lists::filled;
 use super::matrix::{LIST_COLUMNS_MAX, is_binary};
 use csv::StringRecord;
@@ -29,10 +29,15 @@ pub(super) fn layout_of_numbers(sample: &[StringRecord]) -> Result<Option<RowLay
         let cells = || body.iter().flat_map(|row| row.iter().skip(skipped));
         width >= skipped + 3 && cells().all(is_binary) && !cells().all(is_missing)
     };
-    if has_only_binary(0) || has_only_binary(1) {
+    // A matrix may stand behind row names and a column of ids, or behind any number of columns if it is large.
+    let labels = 1 + usize::from(first[0].is_empty() || first.len() < width);
+    let before_square = width
+        .checked_sub(body.len())
+        .filter(|_| body.len() > LIST_COLUMNS_MAX);
+    if (0..=labels).chain(before_square).any(has_only_binary) {
         return Err(
             "its cells are 0 and 1, but its rows and columns are not the same accounts: give a matrix one row and one \
-             column for each account, and nothing else, or write layout = \"pairs\" if each row is one tie"
+             column for each account, and nothing else, or set 'columns' if two of its columns hold accounts"
                 .to_owned(),
         );
     }
@@ -149,7 +154,8 @@ fn group_sizes(accounts: usize, pairs: &[(u32, u32)]) -> Vec<usize> {
     sizes.into_values().collect()
 }
 
-/// The unused columns that may say which rows are ties. A single 0 among larger numbers begins a count or a time.
+/// The columns among which the user must choose if all pairs are listed. There are none unless an unused column may say
+/// which rows are ties. A single 0 among larger numbers begins a count or a time.
 pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<usize> {
     let may_hold_ties = |column: &usize| {
         let cells = || body.iter().filter_map(|row| row.get(*column));
@@ -160,6 +166,22 @@ pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<
             && numbers + missing == cells().count()
             && (non_ties > 1 || non_ties == 1 && cells().all(is_binary))
     };
-    let unused = (0..layout.width).filter(|column| !layout.reads(*column));
-    unused.filter(may_hold_ties).collect()
+    let is_plain = |column: &usize| {
+        let heading = layout.headings.as_ref().and_then(|all| all.get(*column));
+        heading.is_none_or(|heading| PLAIN_WEIGHTS.contains(&word(heading).as_str()))
+    };
+    if layout
+        .weight
+        .is_some_and(|column| is_plain(&column) && may_hold_ties(&column))
+    {
+        return Vec::new();
+    }
+
+    let is_unused = |column: &usize| !layout.reads(*column) && layout.weight != Some(*column);
+    let unused = (0..layout.width).filter(is_unused);
+    let mut columns: Vec<_> = unused.filter(may_hold_ties).collect();
+    if !columns.is_empty() {
+        columns.extend(layout.weight);
+    }
+    columns
 }

@@ -15,6 +15,7 @@ pub(super) struct GraphBuilder {
     /// Overrides what the file says.
     directed: Option<bool>,
     ids: Vec<String>,
+    pub(super) is_numbered: bool,
     pub(super) ties: TieSample,
     pub(super) names: IndexSet<String, foldhash::fast::FixedState>,
     pub(super) follows: Vec<(u32, u32)>,
@@ -147,6 +148,7 @@ impl GraphBuilder {
         Ok(EdgeList {
             names: self.names.into_iter().collect(),
             ids: self.ids,
+            is_numbered: self.is_numbered,
             ties: self.ties,
             follows: self.follows,
             ends,

@@ -1,7 +1,9 @@
 //! Finds the columns of a table that say who follows whom, by their headings or else by their content.
 
-use super::cells::is_missing;
-use super::headings::{columns_of, is_metadata, names_followers, placeholder_numbers, word};
+use super::cells::{is_digits, is_missing, plain};
+use super::headings::{
+    columns_of, is_metadata, names_followers, placeholder_numbers, series_stem, word,
+};
 use super::rows::{SAMPLE_ROWS, is_hashtag};
 use super::{ColumnChoice, NetworkOptions};
 use csv::StringRecord;
@@ -244,8 +246,13 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
     let Some((headings, body)) = rows.split_first() else {
         return false;
     };
-    let is_whole = |cell: &str| cell.parse::<u64>().is_ok();
-    let has_placeholders = placeholder_numbers(&Vec::from_iter(headings)).is_some();
+    let is_whole = |cell: &str| is_digits(&plain(cell.trim_start_matches('-')));
+    let cells = Vec::from_iter(headings);
+    let has_placeholders = placeholder_numbers(&cells).is_some() && series_stem(&cells).is_some();
+    // Without row names, the last column would hold weights, and no name of the column before it.
+    let names: HashSet<_> = body.iter().filter_map(|row| row.get(1)).collect();
+    let mut last = body.iter().filter_map(|row| row.get(2));
+    let repeats_names = last.any(|cell| !is_number(cell) && names.contains(cell));
     let mut numbers = HashSet::new();
     let mut body = body.iter().filter(|row| !is_blank(row)).peekable();
     headings.len() > 1
@@ -257,6 +264,8 @@ fn lacks_corner(rows: &[StringRecord]) -> bool {
                 && numbers.insert(&row[0])
                 && !row[headings.len()].is_empty()
                 && (headings.len() > 2
+                    || repeats_names
+                    || is_missing(&row[1])
                     || is_missing(&row[2])
                     || is_whole(&row[1]) == is_whole(&row[2]))
         })
@@ -271,8 +280,13 @@ fn by_content(headings: &StringRecord, body: &[StringRecord]) -> Result<[usize; 
         names.retain(|column| body.iter().any(|row| row.get(*column).is_some_and(is_word)));
     }
     names.try_into().map_err(|_| {
+        // Lists have one row for each account.
+        let first = usize::from(headings.get(0) == Some(""));
+        let mut seen = HashSet::new();
+        let mut accounts = body.iter().filter(|row| !is_blank(row)).map(|row| row.get(first));
+        let lists = if accounts.all(|account| seen.insert(account)) { " or layout = \"lists\"" } else { "" };
         format!(
-            "its columns are called {}: set 'columns' or layout = \"lists\" under [follows], or name the column of the followers \
+            "its columns are called {}: set 'columns'{lists} under [follows], or name the column of the followers \
              'source', and that of the followed 'target'", shown(headings)
         )
     })

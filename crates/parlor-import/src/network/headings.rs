@@ -1,5 +1,6 @@
 //! The headings that tables of ties usually have.
 
+use super::cells::is_digits;
 use csv::StringRecord;
 
 /// Pairs of headings for the follower and the followed account.
@@ -57,6 +58,8 @@ pub(super) const WEIGHTS: [&str; 8] = [
     "n",
     "value",
 ];
+/// Headings of weights that are seldom used for anything else.
+pub(super) const PLAIN_WEIGHTS: &[&str] = WEIGHTS.split_at(3).0;
 /// Prefixes and suffixes of headings: `id_1`, `FromNodeId`, `user_a`, `source_id`, `node1`.
 const AROUND: [&str; 9] = [
     "account", "author", "person", "user", "node", "name", "vertex", "id", "v",
@@ -73,11 +76,21 @@ pub(super) fn series_stem<'a>(headings: &[&'a str]) -> Option<&'a str> {
     is_series.then_some(stem)
 }
 
-/// The numbers in headings that only count the columns, such as `V1, V2, V3`.
+/// The numbers in headings that only count the columns, such as `V1, V2, V3`. Columns may have been taken out or moved,
+/// as in `V1, V4, V2`, but bare numbers in such an order are names.
 pub(super) fn placeholder_numbers(headings: &[&str]) -> Option<Vec<String>> {
-    let stem = series_stem(headings).filter(|stem| PLACEHOLDERS.contains(&word(stem).as_str()))?;
-    let numbers = headings.iter().map(|heading| &heading[stem.len()..]);
-    Some(numbers.map(str::to_owned).collect())
+    let stem = headings
+        .first()?
+        .trim_end_matches(|c: char| c.is_ascii_digit());
+    let is_placeholder = match stem {
+        "" => series_stem(headings) == Some(""),
+        _ => PLACEHOLDERS.contains(&word(stem).as_str()),
+    };
+    let number = |heading: &&str| {
+        let number = heading.strip_prefix(stem)?;
+        (is_placeholder && is_digits(number)).then(|| number.to_owned())
+    };
+    headings.iter().map(number).collect()
 }
 
 /// A heading in lower case, without separators.

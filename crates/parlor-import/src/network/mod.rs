@@ -11,6 +11,7 @@ pub mod graphml_writer;
 mod headings;
 mod lists;
 mod matrix;
+mod matrix_shape;
 mod pajek;
 mod rows;
 mod table;
@@ -95,6 +96,8 @@ pub struct EdgeList {
     pub names: Vec<String>,
     /// The file's ids for them, if `names` are its labels.
     pub(crate) ids: Vec<String>,
+    /// The file names nobody, and `names` count its rows from 0.
+    pub(crate) is_numbered: bool,
     pub(crate) ties: TieSample,
     /// Follower and followed, as indexes into `names`. Sorted, without duplicates.
     pub follows: Vec<(u32, u32)>,

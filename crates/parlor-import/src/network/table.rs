@@ -188,13 +188,15 @@ fn check_all_pairs(
     }
 
     let all_pairs = || AllPairs::of(&ties.graph, &ties.non_ties);
-    if layout.weight.is_none() {
+    if !matches!(options.weights, Some(WeightChoice::Column(_))) {
         let body = lists::filled(sample.get(layout.first..).unwrap_or_default());
         let columns = ambiguity::tie_columns(layout, &body);
-        return match (!columns.is_empty()).then(all_pairs).flatten() {
-            Some(pairs) => Err(pairs.refusal(layout, &columns)),
-            None => Ok(false),
-        };
+        if let Some(pairs) = (!columns.is_empty()).then(all_pairs).flatten() {
+            return Err(pairs.refusal(layout, &columns));
+        }
+    }
+    if layout.weight.is_none() {
+        return Ok(false);
     }
 
     let lacks_weights = !ties.graph.tally.missing_weights.is_empty();

@@ -1,5 +1,6 @@
 //! The follow graph among profiles, from a separate graph file or from their own lists.
 
+use super::identifiers::POSITIONS;
 use super::naming::{AccountNaming, NameOrigin, number_key};
 use super::{LineFinding, Profiles, name_key};
 use crate::network::cells::is_nobody;
@@ -82,6 +83,16 @@ impl Profiles {
         };
         let by_labels = by(&list.names);
         let has_misses = by_labels.as_ref().map_or(true, |naming| naming.misses > 0);
+        if has_misses && list.is_numbered {
+            let rows = list
+                .names
+                .iter()
+                .filter_map(|name| name.parse::<usize>().ok());
+            let from_1: Vec<_> = rows.map(|row| (row + 1).to_string()).collect();
+            if let Ok(naming) = by(&from_1) {
+                return self.naming_of_rows(list, by_labels, naming);
+            }
+        }
         if !has_misses || list.ids.len() != list.names.len() {
             return by_labels;
         }
@@ -96,6 +107,41 @@ impl Profiles {
             by_ids.doubt.is_none() && by_labels.as_ref().map_or(true, agrees)
         };
         by(&list.ids).ok().filter(is_better).map_or(by_labels, Ok)
+    }
+
+    /// Decides whether the rows of a matrix without names count from 0 or from 1.
+    fn naming_of_rows(
+        &self,
+        list: &EdgeList,
+        from_0: Result<AccountNaming, String>,
+        mut from_1: AccountNaming,
+    ) -> Result<AccountNaming, String> {
+        if self.chosen_id.is_some() {
+            let misses = from_0.as_ref().map_or(usize::MAX, |naming| naming.misses);
+            if misses < from_1.misses {
+                return from_0;
+            } else if misses == from_1.misses {
+                return Err(format!(
+                    "its rows have no names, and {} of the profiles doesn't show whether they count from 0 or from 1: \
+                     begin each row with its account's id",
+                    from_1.title
+                ));
+            }
+        } else if from_1.misses > 0 {
+            return from_0;
+        } else {
+            let mut rows = list.names.iter().zip(&from_1.places);
+            if !rows.all(|(row, place)| row.parse().ok() == *place) {
+                return Err(format!(
+                    "its rows have no names: under [population], write {} if its first row is the account with 1 in {}, \
+                     or id_column = \"{}\" if its rows are in the order of the profiles",
+                    from_1.setting, from_1.title, POSITIONS[0]
+                ));
+            }
+        }
+
+        from_1.title += ", with the first row of the matrix as 1";
+        Ok(from_1)
     }
 
     fn report_unknown<'n>(

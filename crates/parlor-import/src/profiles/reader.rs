@@ -5,7 +5,7 @@ use super::identifiers::{IdColumn, IdSource};
 use super::naming::NameOrigin;
 use super::records::ProfileTable;
 use super::{AccountProfile, LineFinding, ProfileRecord, Profiles, name_key, plain_name, values};
-use crate::network::cells::{entries, is_missing, is_nobody};
+use crate::network::cells::{entries, is_missing, is_nobody, whole_number};
 use crate::network::{ACCOUNTS_MAX, ColumnChoice, NAME_BYTES_MAX, composed};
 use foldhash::HashMap;
 use indexmap::IndexMap;
@@ -246,6 +246,9 @@ impl ProfileReader {
 
     /// Validates and registers the name of a new account.
     fn name(&mut self, name: &str, line: usize) -> Option<String> {
+        // R writes the id 100000 as 1e+05.
+        let number = whole_number(name).filter(|_| name.contains('e'));
+        let name = number.as_deref().unwrap_or(name);
         let (name, key) = (composed(name), name_key(name));
         if key.is_empty() {
             let help = "write one, or take the line out";

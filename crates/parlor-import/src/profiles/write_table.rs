@@ -4,7 +4,7 @@
 use super::ProfileRecord;
 use super::fields::ProfileLayout;
 use super::rows::{SEPARATORS, rows};
-use crate::network::cells::is_digits;
+use crate::network::cells::{is_digits, plain};
 use foldhash::HashSet;
 use std::borrow::Cow;
 
@@ -24,7 +24,7 @@ pub(super) fn spaced_headings(text: &str) -> Option<ProfileRecord> {
     let is_one_heading = ProfileLayout::find(&[first.to_owned()]).name.is_some();
     let has_columns = first.starts_with('"')
         || ProfileLayout::find(&cells).known() > 1
-        || !is_one_heading && (cells.len() > 2 || below.iter().any(|cell| is_digits(cell)));
+        || !is_one_heading && (cells.len() > 2 || below.iter().any(|cell| is_digits(&plain(cell))));
     (cells.len() > 1 && below.len() >= cells.len() && has_columns)
         .then_some(ProfileRecord { line, cells })
 }
@@ -93,7 +93,7 @@ pub(super) fn has_row_names(
             .is_some_and(|it| it.starts_with('"'))
     };
     is_quoted(heading.line) && is_quoted(records[0].line)
-        || separator.is_ascii_whitespace() && names.iter().all(|name| is_digits(name))
+        || separator.is_ascii_whitespace() && names.iter().all(|name| is_digits(&plain(name)))
 }
 
 #[cfg(test)]

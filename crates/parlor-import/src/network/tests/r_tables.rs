@@ -191,3 +191,215 @@ fn a_sparse_list_may_have_a_column_of_zeros_and_ones() {
     let text = "from,to,same_class\n1,2,0\n1,3,1\n2,4,0\n3,1,1\n4,2,0\n";
     assert_eq!(in_short(&parse(text)), BY_NUMBER);
 }
+
+const ROW_NUMBERS: [&str; 5] = ["1", "2", "3", "4", "5"];
+
+/// The forms of a table without row names and with R's default ones.
+fn numbered_forms(headings: &[&str], rows: &[String]) -> Vec<String> {
+    let numbers: Vec<_> = (1..=rows.len()).map(|row| row.to_string()).collect();
+    let numbers: Vec<_> = numbers.iter().map(String::as_str).collect();
+    [
+        forms(headings, None, rows),
+        forms(headings, Some(&numbers), rows),
+    ]
+    .concat()
+}
+
+/// Puts a cell in front of each row.
+fn behind(cells: &[&str], rows: &[String]) -> Vec<String> {
+    let rows = cells.iter().zip(rows);
+    rows.map(|(cell, row)| format!("{cell},{row}")).collect()
+}
+
+#[test]
+fn placeholders_beside_a_named_column_are_no_matrix() {
+    let pairs = ["1,2", "1,3", "2,4", "3,1", "4,2"].map(str::to_owned);
+    let weighted = pairs.clone().map(|pair| pair + ",2");
+    let mut texts = numbered_forms(&["X", "V1", "V2"], &behind(&ROW_NUMBERS, &pairs));
+    for headings in [
+        ["V1", "V2", "weight"],
+        ["V1", "V2", "year"],
+        ["X1", "X2", "weight"],
+    ] {
+        texts.extend(numbered_forms(&headings, &weighted));
+    }
+    texts.push(",0,1,weight\n0,1,2,2\n1,1,3,2\n2,2,4,2\n3,3,1,2\n4,4,2,2\n".to_owned());
+    for text in texts {
+        assert_eq!(in_short(&parse(&text)), BY_NUMBER, "{text}");
+    }
+
+    for text in numbered_forms(&["V1", "V2", "tie"], &all_pairs(["0", "1"], |_, _| true)) {
+        assert!(
+            read(text.as_bytes())
+                .unwrap_err()
+                .contains("weights = \"tie\""),
+            "{text}"
+        );
+        assert_eq!(
+            in_short(&with(&text, r#"{"weights": "tie"}"#).unwrap()),
+            BY_NUMBER
+        );
+    }
+}
+
+#[test]
+fn a_matrix_may_have_a_column_of_ids_behind_its_row_names() {
+    let letters = ["a", "b", "c", "d"];
+    let by_letter = "a>b a>c b>d c>a d>b";
+    for (headings, ids, right) in [
+        (["id", "V1", "V2", "V3", "V4"], &ROW_NUMBERS[..4], BY_NUMBER),
+        (
+            ["id", "id1", "id2", "id3", "id4"],
+            &ROW_NUMBERS[..4],
+            BY_NUMBER,
+        ),
+        (
+            ["id", "V1", "V2", "V3", "V4"],
+            &["1", "2", "4", "7"],
+            "1>2 1>4 2>7 4>1 7>2",
+        ),
+        (["name", "V1", "V2", "V3", "V4"], &letters, by_letter),
+        (["name", "a", "b", "c", "d"], &letters, by_letter),
+    ] {
+        for words in [["0", "1"], ["0", "3"]] {
+            let rows = behind(ids, &matrix(words));
+            for text in [
+                numbered_forms(&headings, &rows),
+                forms(&headings, Some(ids), &rows),
+            ]
+            .concat()
+            {
+                assert_eq!(in_short(&parse(&text)), right, "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_part_of_a_matrix_keeps_the_numbers_of_its_accounts() {
+    let rows = matrix(["0", "1"]);
+    for headings in [["V1", "V2", "V4", "V7"], ["id1", "id2", "id4", "id7"]] {
+        let named = forms(&headings, Some(&["1", "2", "4", "7"]), &rows);
+        for text in [named, numbered_forms(&headings, &rows)].concat() {
+            assert_eq!(in_short(&parse(&text)), "1>2 1>4 2>7 4>1 7>2", "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_diagonal_decides_which_rows_belong_to_moved_columns() {
+    for text in [
+        ",V2,V1,V3\n1,1,0,0\n2,0,0,1\n3,0,1,0\n",
+        ",V2,V1,V3\n1,0,0,1\n2,1,0,0\n3,0,1,0\n",
+        "V2,V1,V3\n0,0,1\n1,0,0\n0,1,0\n",
+    ] {
+        assert_eq!(in_short(&parse(text)), "1>2 2>3 3>1", "{text}");
+    }
+    for text in [
+        "V2,V1,V3\n1,0,0\n0,0,1\n0,1,0\n",
+        ",V2,V1,V3\n1,0,0,1\n2,0,0,0\n3,0,1,0\n",
+    ] {
+        let error = read(text.as_bytes()).unwrap_err();
+        assert!(
+            error.contains("which column belongs to which row"),
+            "{text}: {error}"
+        );
+    }
+}
+
+#[test]
+fn any_id_leaves_the_row_names_in_their_place() {
+    for (rows, right) in [
+        (["7,1e+05", "1e+05,8", "8,7"], "100000>8 7>100000 8>7"),
+        (["7,b2", "b2,8", "8,7"], "7>b2 8>7 b2>8"),
+        (["7,9", "NA,8", "8,7"], "7>9 8>7"),
+    ] {
+        for text in numbered_forms(&["from", "to"], &rows.map(str::to_owned)) {
+            assert_eq!(in_short(&parse(&text)), right, "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_refusal_offers_no_layout_that_cannot_be_right() {
+    let mut texts = numbered_forms(&["i", "j", "tie"], &all_pairs(["0", "1"], |_, _| true));
+    let rows = behind(&["a", "b", "c"], &matrix(["0", "1"]));
+    texts.extend(numbered_forms(&["name", "V1", "V2", "V3", "V4"], &rows));
+    for text in texts {
+        let error = read(text.as_bytes()).unwrap_err();
+        assert!(
+            error.contains("'columns'") && !error.contains("layout"),
+            "{text}: {error}"
+        );
+    }
+}
+
+#[test]
+fn a_count_does_not_outweigh_a_column_of_ties_among_all_pairs() {
+    let rows = all_pairs(["0,5", "1,2"], |one, other| one != other);
+    for heading in ["count", "n", "weight"] {
+        for text in numbered_forms(&["ego", "alter", "friend", heading], &rows) {
+            let error = read(text.as_bytes()).unwrap_err();
+            let choice = format!("weights = \"friend\", weights = \"{heading}\"");
+            assert!(error.contains(&choice), "{text}: {error}");
+            assert_eq!(
+                in_short(&with(&text, r#"{"weights": "friend"}"#).unwrap()),
+                BY_NUMBER
+            );
+        }
+    }
+
+    let rows = all_pairs(["1,0", "0,2"], |one, other| one != other);
+    for text in numbered_forms(&["ego", "alter", "same_class", "weight"], &rows) {
+        assert_eq!(in_short(&parse(&text)), BY_NUMBER, "{text}");
+    }
+}
+
+/// Reads a network beside profiles.
+fn joined(text: &str, people: &str, id_column: Option<&str>) -> Result<String, String> {
+    let choice = id_column.map(|heading| ColumnChoice::Heading(heading.to_owned()));
+    let (profiles, _) =
+        crate::profiles::Profiles::parse(people.as_bytes(), choice.as_ref()).unwrap();
+    let (list, unknown) = profiles.network(parse(text), text, "people.csv")?;
+    assert_eq!(unknown, []);
+    Ok(in_short(&list))
+}
+
+#[test]
+fn a_matrix_without_names_counts_as_the_profiles_do() {
+    let text = "0,1,0\n0,0,1\n0,0,0\n";
+    let people = "id,name\n3,cy\n1,ann\n2,bo\n";
+    let error = joined(text, people, None).unwrap_err();
+    assert!(
+        error.contains("id_column = \"id\"") && error.contains("position-from-0"),
+        "{error}"
+    );
+    assert_eq!(joined(text, people, Some("id")).unwrap(), "ann>bo bo>cy");
+    assert_eq!(
+        joined(text, people, Some("position-from-0")).unwrap(),
+        "ann>bo cy>ann"
+    );
+
+    for people in [",name\n1,ann\n2,bo\n3,cy\n", "id,name\n2,cy\n0,ann\n1,bo\n"] {
+        assert_eq!(joined(text, people, None).unwrap(), "ann>bo bo>cy");
+    }
+    let error = joined(text, "id,name\n1,ann\n2,bo\n", Some("id")).unwrap_err();
+    assert!(error.contains("from 0 or from 1"), "{error}");
+}
+
+#[test]
+fn an_id_with_an_exponent_is_a_whole_number_in_matrices_and_profiles() {
+    assert_eq!(
+        in_short(&parse(",X7,X1e.05\n7,0,1\n1e+05,0,0\n")),
+        "7>100000"
+    );
+    for people in [
+        "\"id\" \"age\"\n\"1\" 1e+05 30\n\"2\" 7 31\n",
+        "id,age\n1e+05,30\n7,31\n",
+    ] {
+        assert_eq!(
+            joined("from,to\n7,1e+05\n", people, None).unwrap(),
+            "7>100000"
+        );
+    }
+}
