@@ -131,7 +131,7 @@ async fn the_methods_claim_no_temperature_that_the_model_ignores() {
 }
 
 #[tokio::test]
-async fn tries_without_a_reply_still_count_after_a_resume() {
+async fn a_resumed_run_counts_the_tries_without_a_reply_and_does_not_repeat_them() {
     let town = surveyed_town(6_000).await;
     let first = town.run(&["--max-tokens=5000"]).await;
     assert_eq!((first.code, town.model.count()), (Some(1), 1));
@@ -139,6 +139,9 @@ async fn tries_without_a_reply_still_count_after_a_resume() {
     let resumed = town.run(&["--max-tokens=4500", "--resume"]).await;
     assert_eq!((resumed.code, town.model.count()), (Some(1), 1));
     assert!(!resumed.err.contains("can't be read"), "{}", resumed.err);
+
+    let asked = &town.summary(&["--resume"]).await["asked"];
+    assert_eq!(asked["ran_out"], 0);
 }
 
 #[tokio::test]

@@ -27,6 +27,8 @@ pub(crate) struct ChosenModel {
     pub(super) client: Result<Arc<dyn Model>, String>,
     /// The file sets a temperature, and the model is known to ignore it.
     pub(super) ignores_temperature: bool,
+    /// The room for reasoning that it needed before the study was resumed.
+    earlier_room: ReasoningRoom,
     is_asked: bool,
     price: Option<TokenPrice>,
     pub(super) thinking: Thinking,
@@ -38,6 +40,7 @@ impl ChosenModel {
             name: String::new(),
             client: Err(NO_MODEL.to_owned()),
             ignores_temperature: false,
+            earlier_room: ReasoningRoom::default(),
             is_asked: plan.asks_model(),
             price: plan.thinking.price,
             thinking: plan.thinking.clone(),
@@ -51,9 +54,13 @@ impl ChosenModel {
 
     /// The room for reasoning that its next call gets.
     pub(crate) fn room(&self) -> ReasoningRoom {
-        match &self.client {
+        let learned = match &self.client {
             Ok(client) => client.habits().rooms.of(CallKind::Study),
             Err(_) => CallKind::Study.first_room(),
+        };
+        ReasoningRoom {
+            tokens: learned.tokens.max(self.earlier_room.tokens),
+            needed: learned.needed.max(self.earlier_room.needed),
         }
     }
 
@@ -159,6 +166,13 @@ impl StudyModels {
             );
         }
         Ok(())
+    }
+
+    /// Starts each model with the room for reasoning that it has needed in these results.
+    pub(super) fn resume_rooms(&mut self, journal: &ReplyJournal) {
+        for model in &mut self.models {
+            model.earlier_room = journal.room_of(&model.name);
+        }
     }
 
     pub(super) fn conditions(&self) -> usize {

@@ -7,6 +7,7 @@ use super::prompt::CrowdPrompt;
 use anyhow::{Context, ensure};
 use parlor_console::output::{unreadable, unwritable};
 use parlor_dialect::llm::is_known_to_ignore_temperature;
+use parlor_dialect::llm::model::ReasoningRoom;
 use parlor_experiments::report::ReplyOrigin;
 use parlor_model::encoding::{UTF_8_BOM, UnreadableText, has_bom};
 use parlor_model::{ReasoningEffort, TokenCount};
@@ -91,6 +92,9 @@ struct StoredTry {
     no_reply_from: String,
     tokens_in: u64,
     tokens_out: u64,
+    /// The room for reasoning that the next try was to get, if this one ran out of tokens.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    next_room: Option<u32>,
 }
 
 /// Older versions recorded the settings that they wanted. The temperature that they sent follows from the provider,
@@ -271,6 +275,19 @@ impl ReplyJournal {
         self.own.iter().flat_map(|own| &own.spent)
     }
 
+    /// The largest room for reasoning that this model has turned out to need in these results.
+    pub(super) fn room_of(&self, model: &str) -> ReasoningRoom {
+        let tries = self.own.iter().flat_map(|own| &own.wasted);
+        let rooms = tries
+            .filter(|one| one.no_reply_from == model)
+            .filter_map(|one| {
+                let tokens = one.next_room?;
+                let needed = u32::try_from(one.tokens_out).map_or(tokens, |used| used.min(tokens));
+                Some(ReasoningRoom { tokens, needed })
+            });
+        rooms.max().unwrap_or_default()
+    }
+
     /// Reads the replies of other results, given their file or their directory.
     pub(crate) fn borrow(&mut self, path: &Path) -> anyhow::Result<()> {
         let path = file_of(path);
@@ -351,7 +368,12 @@ impl ReplyJournal {
     }
 
     /// Records the tokens of a try that gave no reply, if it had any.
-    pub(super) fn add_wasted(&mut self, model: &str, tokens: TokenCount) -> anyhow::Result<()> {
+    pub(super) fn add_wasted(
+        &mut self,
+        model: &str,
+        tokens: TokenCount,
+        next_room: Option<ReasoningRoom>,
+    ) -> anyhow::Result<()> {
         let Some(own) = self.own.as_mut().filter(|_| tokens.total() > 0) else {
             return Ok(());
         };
@@ -359,6 +381,7 @@ impl ReplyJournal {
             no_reply_from: model.to_owned(),
             tokens_in: tokens.read,
             tokens_out: tokens.written,
+            next_room: next_room.map(|room| room.tokens),
         };
         own.write_line((serde_json::to_string(&stored)? + "\n").as_bytes())?;
         own.wasted.push(stored);

@@ -90,12 +90,13 @@ impl StudyRespondents for AnswerService {
 
 impl AnswerService {
     pub(super) fn new(
-        choice: StudyModels,
+        mut choice: StudyModels,
         journal: ReplyJournal,
         page: Option<Arc<ParticipantPage>>,
         stop: StopSignal,
     ) -> Self {
         journal.note_old_cuts();
+        choice.resume_rooms(&journal);
         let earlier = choice.spent(&journal);
         Self {
             ledger: Mutex::new(CallLedger::new(journal, earlier, choice.conditions())),
@@ -254,12 +255,6 @@ impl AnswerService {
             calls: 0,
             ..model.spending(wasted.tokens)
         };
-        let mut ledger = self.ledger.lock();
-        ledger.settle(&key, spending);
-        if let Err(error) = ledger.journal.add_wasted(&model.name, wasted.tokens) {
-            self.fail(&error);
-        }
-
         let room = match wasted.next {
             AfterTry::AskAgain(room) => Some(room),
             AfterTry::Fail(why) => {
@@ -268,7 +263,13 @@ impl AnswerService {
             }
             AfterTry::Stopped => None,
         };
+
+        let mut ledger = self.ledger.lock();
+        ledger.settle(&key, spending);
         ledger.ran_out += u64::from(room.is_some());
+        if let Err(error) = ledger.journal.add_wasted(&model.name, wasted.tokens, room) {
+            self.fail(&error);
+        }
         self.call_ended.notify_waiters();
         room
     }
