@@ -185,3 +185,43 @@ pub(super) fn tie_columns(layout: &ColumnLayout, body: &[&StringRecord]) -> Vec<
     }
     columns
 }
+
+/// The refusal for a list of all pairs that has no weights, if an unused column has just two values, such as "tie" and
+/// "no tie". Nothing says which of them is the tie.
+pub(super) fn refusal_of_two_values(
+    layout: &ColumnLayout,
+    body: &[&StringRecord],
+) -> Option<String> {
+    if layout.weight.is_some() {
+        return None;
+    }
+    let mut unused = (0..layout.width).filter(|column| !layout.reads(*column));
+    unused.find_map(|column| {
+        let cells = || body.iter().filter_map(|row| row.get(column));
+        let mut values: Vec<_> = cells().collect();
+        values.sort_unstable();
+        values.dedup();
+        if values.len() > 2 {
+            values.retain(|value| !is_missing(value));
+        }
+        let [one, other] = values[..] else {
+            return None;
+        };
+
+        // Any column of a very short list may have two values.
+        let is_repeated = |value: &str| cells().filter(|cell| *cell == value).count() > 1;
+        let is_long = body.len() > LIST_COLUMNS_MAX || is_repeated(one) && is_repeated(other);
+        let is_direction = word(one).ends_with("directed") || word(other).ends_with("directed");
+        let title = match layout.headings.as_ref().map(|all| &all[column]) {
+            None | Some("") => (column + 1).to_string(),
+            Some(heading) => format!("{heading:?}"),
+        };
+        (is_long && !is_direction).then(|| {
+            format!(
+                "it lists nearly every pair of accounts, and column {title} has only two values ({}): if they say which \
+                 pairs are ties, write 1 and 0 instead and set weights = {title}, or write weights = false if all pairs are ties",
+                shown(&StringRecord::from(vec![one, other]))
+            )
+        })
+    })
+}

@@ -230,10 +230,11 @@ pub(super) fn shown(row: &StringRecord) -> String {
     parlor_model::text::shorten(&super::composed(&Vec::from_iter(row).join(", ")), 200)
 }
 
-/// Adds the heading that R leaves out above its row names, and returns whether it did.
-pub(super) fn add_corner(sample: &mut [StringRecord]) -> bool {
+/// Adds the heading that R leaves out above its row names, and returns whether it did. With `is_sure`, the quotes have
+/// shown that it is left out.
+pub(super) fn add_corner(sample: &mut [StringRecord], is_sure: bool) -> bool {
     let first = sample.iter().position(|row| !is_blank(row)).unwrap_or(0);
-    let is_lacking = lacks_corner(&sample[first..sample.len().min(first + SAMPLE_ROWS)]);
+    let is_lacking = is_sure || lacks_corner(&sample[first..sample.len().min(first + SAMPLE_ROWS)]);
     if is_lacking {
         sample[first] = std::iter::once("").chain(&sample[first]).collect();
     }
@@ -326,10 +327,15 @@ pub(super) fn is_heading(row: &StringRecord, body: &[StringRecord]) -> bool {
     let is_above_times = (0..row.len()).any(|place| {
         column(place).next().is_some() && column(place).all(is_time) && !is_time(&row[place])
     });
+    let is_beside_row_names = corner == 1
+        && row.len() > 2
+        && !row.iter().skip(1).any(is_number)
+        && !column(0).any(str::is_empty);
 
     !body.is_empty()
         && row.len() > 1
         && (is_numbered
+            || is_beside_row_names
             || is_above_times
             || above_numbers.len() >= 2
             || above_numbers.into_iter().any(is_known)

@@ -174,7 +174,8 @@ fn by_numbered_headings(headings: &StringRecord, body: &[&StringRecord]) -> Opti
 fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usize>> {
     (0..headings.len().min(FOLLOWER_COLUMNS_MAX)).find_map(|follower| {
         let known = unique_names(body, follower)?;
-        if known.iter().all(|name| is_number(name) || is_time(name)) {
+        let has_row_names = headings[follower].is_empty() && is_derived(body, follower);
+        if has_row_names || known.iter().all(|name| is_number(name) || is_time(name)) {
             return None;
         }
 
@@ -186,6 +187,16 @@ fn by_values(headings: &StringRecord, body: &[&StringRecord]) -> Option<Vec<usiz
         let columns: Vec<usize> = std::iter::once(follower).chain(followed).collect();
         (columns.len() > 2).then_some(columns)
     })
+}
+
+/// Whether a column's cells are made of those of a later one, as R makes the row names `Ann.1` and `Ann.2` of `Ann`.
+fn is_derived(body: &[&StringRecord], column: usize) -> bool {
+    let is_made_of = |row: &StringRecord, other: usize| {
+        let rest = row.get(column)?.strip_prefix(row.get(other)?)?;
+        (!row[other].is_empty() && !rest.starts_with(char::is_alphabetic)).then_some(())
+    };
+    let width = body.first().map_or(0, |row| row.len());
+    (column + 1..width).any(|other| body.iter().all(|row| is_made_of(row, other).is_some()))
 }
 
 /// Whether rows without headings are lists: each account begins one row at most, and the cells behind the second

@@ -3,7 +3,7 @@
 //! The shape of the cells counts for more than the headings, which are often a program's placeholders.
 
 use super::cells::{is_digits, plain, weight};
-use super::columns::is_blank;
+use super::columns::{add_corner, is_blank};
 use super::headings::{columns_of, placeholder_numbers, series_stem};
 use super::matrix::{LIST_COLUMNS_MAX, MatrixLayout, is_binary, tie};
 use super::rows::{SAMPLE_ROWS, TableText};
@@ -298,7 +298,10 @@ impl MatrixLayout {
         has_profile: &dyn Fn(&str) -> bool,
     ) -> Option<Self> {
         let filled = || table.trimmed().filter(|row| !is_blank(row));
-        let top: Vec<_> = filled().take(SAMPLE_ROWS).collect();
+        let mut top: Vec<_> = filled().take(SAMPLE_ROWS).collect();
+        if table.has_short_quoted_headings() {
+            add_corner(&mut top, true);
+        }
         let labels = |column: usize, width: usize| -> Vec<String> {
             let rows = filled().take(SAMPLE_ROWS.max(width + 2));
             rows.map(|row| row.get(column).unwrap_or_default().to_owned())

@@ -11,6 +11,7 @@ pub mod graphml_writer;
 mod headings;
 mod lists;
 mod matrix;
+mod matrix_extras;
 mod matrix_shape;
 mod pajek;
 mod rows;

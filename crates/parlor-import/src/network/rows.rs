@@ -32,6 +32,29 @@ impl<'a> TableText<'a> {
         Rows::new(self.text, self.separator)
     }
 
+    /// Whether it is written as R's `write.table` writes row names: the headings are quoted, and the rows below them have
+    /// one cell more. A quoted adjacency list differs in that it repeats its first names, and quotes all others too.
+    pub(super) fn has_short_quoted_headings(&self) -> bool {
+        let lines = self.text.lines().map(str::trim);
+        let mut lines = lines.filter(|line| !is_remark(line));
+        let is_quoted = |line: &str| line.starts_with('"') && line.ends_with('"');
+        if !lines.next().is_some_and(is_quoted) {
+            return false;
+        }
+
+        let top: Vec<_> = self.trimmed().take(SAMPLE_ROWS).collect();
+        let Some((headings, body)) = top.split_first().filter(|(_, body)| !body.is_empty()) else {
+            return false;
+        };
+        let width = headings.len();
+        let is_repeated = |heading: &str| body.iter().flatten().any(|cell| cell == heading);
+        width > 1
+            && !headings[0].is_empty()
+            && body.iter().all(|row| row.len() == width + 1)
+            && body.iter().any(|row| !row[width].is_empty())
+            && !(headings.iter().any(is_repeated) && lines.take(SAMPLE_ROWS).all(is_quoted))
+    }
+
     /// Its rows with trimmed cells, as far as they can be read.
     pub(super) fn trimmed(&self) -> impl Iterator<Item = StringRecord> {
         let mut rows = self.rows();

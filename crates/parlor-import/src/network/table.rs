@@ -7,7 +7,7 @@ use super::comments::Declared;
 use super::matrix::MatrixLayout;
 use super::rows::{TableText, with_line_feeds};
 use super::ties::{TableTies, TieReader};
-use super::{NetworkOptions, RowLayout, WeightChoice, lists, weights};
+use super::{NetworkOptions, RowLayout, WeightChoice, lists, matrix_extras, weights};
 use csv::StringRecord;
 
 /// How many rows are compared to find out what the columns hold.
@@ -26,7 +26,7 @@ pub(super) fn read(
     }
 
     let mut sample: Vec<_> = table.trimmed().take(COMPARED_ROWS_MAX).collect();
-    let mut layout = find_layout(&mut sample, &declared, options)?;
+    let mut layout = find_layout(&table, &mut sample, &declared, options)?;
     let read_as = |layout: &mut ColumnLayout| {
         inspect_cells(layout, &sample, &declared, options)?;
         let ties = TieReader::new(layout, &declared, options, has_profile).read(&table)?;
@@ -102,12 +102,16 @@ fn read_matrix(
         ));
     }
     let mut graph = GraphBuilder::new(options);
+    if !is_sure {
+        graph.notes.extend(matrix_extras::check(&matrix, table)?);
+    }
     matrix.read(table, declared.is_undirected, &mut graph)?;
     Ok(Some(graph))
 }
 
 /// Finds the headings, and the columns that hold accounts.
 fn find_layout(
+    table: &TableText<'_>,
     sample: &mut [StringRecord],
     declared: &Declared,
     options: &NetworkOptions,
@@ -120,7 +124,9 @@ fn find_layout(
     }
 
     let mut options = options.clone();
-    let has_row_names = options.headings != Some(false) && !has_size_row && add_corner(sample);
+    let has_row_names = options.headings != Some(false)
+        && !has_size_row
+        && add_corner(sample, table.has_short_quoted_headings());
     if has_row_names {
         options.headings = Some(true);
     }
@@ -193,6 +199,11 @@ fn check_all_pairs(
         let columns = ambiguity::tie_columns(layout, &body);
         if let Some(pairs) = (!columns.is_empty()).then(all_pairs).flatten() {
             return Err(pairs.refusal(layout, &columns));
+        }
+        if let Some(refusal) = ambiguity::refusal_of_two_values(layout, &body)
+            && all_pairs().is_some()
+        {
+            return Err(refusal);
         }
     }
     if layout.weight.is_none() {

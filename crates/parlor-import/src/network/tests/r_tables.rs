@@ -403,3 +403,80 @@ fn an_id_with_an_exponent_is_a_whole_number_in_matrices_and_profiles() {
         );
     }
 }
+
+#[test]
+fn row_names_may_look_like_anything() {
+    for [one, two, three] in [["a.1", "a.2", "b.3"], ["1", "2", "2.1"], ["1", "NA", "4"]] {
+        let text = format!(
+            "\"from\" \"to\"\n\"{one}\" \"Ann\" \"Bo\"\n\"{two}\" \"Bo\" \"Cy\"\n\"{three}\" \"Cy\" \"Ann\"\n"
+        );
+        assert_eq!(in_short(&parse(&text)), "Ann>Bo Bo>Cy Cy>Ann", "{text}");
+    }
+
+    let rows = ["Ann,Bo", "Ann,Cy", "Bo,Cy"].map(str::to_owned);
+    for row_names in [["Ann.1", "Ann.2", "Bo"], ["Ann.1", "Ann.1", "Bo.2"]] {
+        for text in &forms(&["name", "friend"], Some(&row_names), &rows)[..5] {
+            assert_eq!(in_short(&parse(text)), "Ann>Bo Ann>Cy Bo>Cy", "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_first_column_without_a_heading_may_hold_accounts() {
+    for text in [
+        "\"\",\"best\",\"second\"\n\"a\",\"b\",\"c\"\n\"b\",\"a\",\"c\"\n\"c\",\"a\",\"b\"\n",
+        "\"best\" \"second\"\n\"a\" \"b\" \"c\"\n\"b\" \"a\" \"c\"\n\"c\" \"a\" \"b\"\n",
+    ] {
+        assert_eq!(in_short(&parse(text)), "a>b a>c b>a b>c c>a c>b", "{text}");
+    }
+    let lists = "\"a\" \"b\"\n\"b\" \"a\" \"c\"\n\"c\" \"a\" \"b\"\n";
+    assert_eq!(in_short(&parse(lists)), "a>b b>a b>c c>a c>b");
+}
+
+#[test]
+fn a_cross_table_of_numbers_needs_no_corner() {
+    let text = "\"2\" \"3\" \"4\"\n\"1\" 1 1 0\n\"2\" 0 1 0\n\"3\" 0 0 1\n";
+    assert_eq!(in_short(&parse(text)), "1>2 1>3 2>3 3>4");
+
+    let text = "\"1\" \"2\" \"3\" \"4\"\n\"1\" 0 2 0 0\n\"2\" 0 0 3 0\n\"4\" 1 0 2 0\n";
+    assert!(read(text.as_bytes()).unwrap_err().contains("\"matrix\""));
+    let matrix = with(text, r#"{"layout": "matrix"}"#).unwrap();
+    assert_eq!(in_short(&matrix), "1>2 2>3 4>1 4>3");
+}
+
+#[test]
+fn totals_and_attributes_in_a_matrix_are_refused() {
+    for (text, named) in [
+        ("name,sex,a,b,c\na,1,0,1,1\nb,0,0,0,1\nc,1,1,0,0\n", "(sex)"),
+        (",a,b,c,out\na,0,1,1,2\nb,0,0,1,1\nc,1,0,0,1\n", "'out'"),
+        (",a,b,c\na,0,1,1\nb,0,0,1\nc,1,0,0\nin,1,1,2\n", "'in'"),
+        (
+            ",a,b,c,Sum\na,0,1,1,2\nb,0,0,1,1\nc,1,0,0,1\nSum,1,1,2,4\n",
+            "'Sum'",
+        ),
+    ] {
+        let error = read(text.as_bytes()).unwrap_err();
+        assert!(error.contains(named), "{text}: {error}");
+        assert!(with(text, r#"{"layout": "matrix"}"#).is_ok(), "{text}");
+    }
+
+    let cross_table = parse(",a,b,c,d\na,0,1,1,0\nb,0,0,1,1\nc,1,0,0,0\n");
+    assert_eq!(in_short(&cross_table), "a>b a>c b>c b>d c>a");
+}
+
+#[test]
+fn all_pairs_with_two_other_values_are_refused() {
+    for words in [
+        ["absent", "tie"],
+        ["none", "friend"],
+        ["2", "1"],
+        ["NA", "x"],
+    ] {
+        let rows = all_pairs(words, |one, other| one != other);
+        for text in numbered_forms(&["ego", "alter", "tie"], &rows) {
+            let error = read(text.as_bytes()).unwrap_err();
+            assert!(error.contains("write 1 and 0"), "{text}: {error}");
+            assert!(with(&text, r#"{"weights": false}"#).is_ok());
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Finds the rows and columns of a matrix that may be no accounts, such as totals and attributes.
+
+use super::cells::{is_digits, plain, weight};
+use super::columns::{is_blank, shown};
+use super::matrix::MatrixLayout;
+use super::rows::TableText;
+use csv::StringRecord;
+use foldhash::HashSet;
+
+/// Refuses a matrix with headings that has totals, or further columns beside its square. Returns a note if other columns
+/// have no row, as in a cross table in which somebody follows nobody.
+pub(super) fn check(
+    matrix: &MatrixLayout,
+    table: &TableText<'_>,
+) -> Result<Option<String>, String> {
+    if !matrix.has_headings || !matrix.has_row_labels || matrix.is_ambiguous {
+        return Ok(None);
+    }
+    let refusal = |what: String| {
+        Err(format!(
+            "it is a matrix, but {what}: take out the rows and columns that are no accounts, or write \
+             layout = \"matrix\" if they all are"
+        ))
+    };
+
+    let names = &matrix.names;
+    let mut labels = HashSet::default();
+    let mut last_label = String::new();
+    let mut last_row = Vec::new();
+    let mut column_sums = vec![0.0; names.len()];
+    let mut total_columns: Vec<_> = (0..names.len()).collect();
+    let mut has_several_ties = false;
+    for row in table.trimmed().filter(|row| !is_blank(row)).skip(1) {
+        let mut cells = row.iter().skip(matrix.skipped);
+        last_label = plain(cells.next().unwrap_or_default()).into_owned();
+        labels.insert(last_label.clone());
+        last_row = cells.map(|cell| weight(cell).unwrap_or(0.0)).collect();
+        last_row.resize(names.len(), 0.0);
+
+        let sum = last_row.iter().sum();
+        total_columns.retain(|column| is_total(last_row[*column], sum));
+        has_several_ties |= last_row.iter().filter(|cell| **cell != 0.0).count() > 2;
+        for (sum, cell) in column_sums.iter_mut().zip(&last_row) {
+            *sum += cell;
+        }
+    }
+
+    // A single tie in each row may equal another one by chance.
+    if let Some(column) = total_columns.first().filter(|_| has_several_ties) {
+        return refusal(format!("its column '{}' holds totals", names[*column]));
+    }
+    if matrix.is_in_order {
+        return Ok(None);
+    }
+    let mut last_cells = last_row.iter().zip(&column_sums);
+    if last_row.iter().any(|cell| *cell > 1.0) && last_cells.all(|(it, sum)| is_total(*it, *sum)) {
+        return refusal(format!("its row '{last_label}' holds totals"));
+    }
+
+    let has_row = |name: &String| labels.contains(&*plain(name));
+    let rowless: StringRecord = names.iter().filter(|name| !has_row(name)).collect();
+    if rowless.is_empty() {
+        return Ok(None);
+    }
+    let from_first = names.iter().skip_while(|name| !has_row(name));
+    let has_square = from_first.take_while(|name| has_row(name)).count() == labels.len();
+    // Programs sort the columns of a cross table.
+    let is_sorted = names.is_sorted()
+        || names.is_sorted_by_key(|name| name.to_lowercase())
+        || names.iter().all(|name| is_digits(&plain(name)));
+    let what = format!("some columns have no row ({})", shown(&rowless));
+    if has_square && !is_sorted {
+        return refusal(what);
+    }
+    Ok(Some(format!(
+        "{what}, and are read as accounts: take them out if they are not"
+    )))
+}
+
+/// Whether a cell is the total of the others, given the sum of them all.
+fn is_total(cell: f64, sum: f64) -> bool {
+    (2.0 * cell - sum).abs() <= sum.abs() * 1e-9
+}
