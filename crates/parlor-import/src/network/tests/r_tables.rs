@@ -411,6 +411,12 @@ fn row_names_may_look_like_anything() {
             "\"from\" \"to\"\n\"{one}\" \"Ann\" \"Bo\"\n\"{two}\" \"Bo\" \"Cy\"\n\"{three}\" \"Cy\" \"Ann\"\n"
         );
         assert_eq!(in_short(&parse(&text)), "Ann>Bo Bo>Cy Cy>Ann", "{text}");
+        let options = NetworkOptions {
+            columns: serde_json::from_str(r#"["from", "to"]"#).unwrap(),
+            ..NetworkOptions::default()
+        };
+        let chosen = EdgeList::parse(&FileText::of(text.as_bytes()).unwrap(), &options);
+        assert_eq!(in_short(&chosen.unwrap()), "Ann>Bo Bo>Cy Cy>Ann", "{text}");
     }
 
     let rows = ["Ann,Bo", "Ann,Cy", "Bo,Cy"].map(str::to_owned);
