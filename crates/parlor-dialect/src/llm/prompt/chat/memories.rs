@@ -20,9 +20,8 @@ use std::collections::{BTreeMap, HashSet};
 /// What changes from line to line usually takes 1/n of the context, or this many tokens if that is more.
 const RELEVANT_SHARE: usize = 12;
 const RELEVANT_TOKENS_MIN: usize = 650;
-/// For a question it takes twice as much, within these bounds. The first question of a talk gets the upper one.
-const QUESTION_TOKENS_MIN: usize = 1_500;
-const QUESTION_TOKENS_MAX: usize = 3_000;
+/// For a question it may take this many, because a missed line would make the answer wrong.
+const QUESTION_TOKENS: usize = 3_000;
 /// If this many of the best matches are too long for the usual room, they get that of a question.
 const BEST_MATCHES: usize = 3;
 /// Tokens for a recalled line's speaker and date.
@@ -191,12 +190,10 @@ impl ChatLayout<'_> {
     /// text can then give way to them.
     fn question_tokens(&self) -> usize {
         let usual = self.usual_tokens();
-        let wanted = match self.is_first_answer() {
-            true if self.is_asked() => QUESTION_TOKENS_MAX,
-            true => usual,
-            false => (2 * usual).clamp(QUESTION_TOKENS_MIN, QUESTION_TOKENS_MAX),
-        };
-        wanted.max(usual)
+        if self.is_first_answer() && !self.is_asked() {
+            return usual;
+        }
+        usual.max(QUESTION_TOKENS)
     }
 
     /// The tokens that the note gives to `lines`, which are ordered best first.
