@@ -40,7 +40,7 @@ fn summarized(chat: &ModelChat) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn the_estimate_stores_nothing_and_has_the_calls_that_are_made_later() {
+async fn estimating_an_import_stores_nothing_and_predicts_its_summary_calls() {
     let settings = format!("{FAST}\n[prices]\n\"openai:gpt-test\" = {{ in = 1, out = 5 }}");
     let chat = ModelChat::start(Setting::Embedded, &settings, |world| world).await;
     let ann = Signed::up(&chat.api, "ann").await;

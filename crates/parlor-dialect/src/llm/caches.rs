@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 /// Both providers write the cache at up to four marks. One or two are in the system text. The others end the latest user
 /// turns, because OpenAI finds what the previous request cached only if this request has a mark in the same place.
-const MARKS_MAX: usize = 4;
+const CACHE_MARKS_MAX: usize = 4;
 /// The first OpenAI model version that accepts marks.
 const FIRST_MARKED_GPT: (u32, u32) = (5, 6);
 
@@ -81,7 +81,7 @@ pub(super) fn marked_contents(
     style: MarkStyle,
     system_marks: usize,
 ) -> Vec<Value> {
-    let mut marks_left = MARKS_MAX - system_marks;
+    let mut marks_left = CACHE_MARKS_MAX - system_marks;
     let latest_first = turns.iter().enumerate().rev().map(|(index, turn)| {
         let cached_bytes = match index.cmp(&mark.turn) {
             std::cmp::Ordering::Less => turn.text.len(),

@@ -12,12 +12,12 @@ use tokio::sync::Mutex;
 /// Maximum size of a model list, in bytes.
 pub(super) const LIST_BYTES_MAX: usize = 8 << 20;
 /// Short, because someone is waiting for a line.
-const LIST_TIME_MAX: Duration = Duration::from_secs(5);
+const ENTRY_TIME_MAX: Duration = Duration::from_secs(5);
 /// Prices and parameters change rarely.
 const TERMS_KNOWN_FOR: Duration = Duration::from_secs(3_600);
 /// A list that can't be read is tried again at once, so that a short fault leaves no calls without a price. After this
 /// many failures in a row, or after a slow one, it is left alone for [`UNREADABLE_FOR`].
-const FAILURES_MAX: u32 = 5;
+const QUICK_FAILURES_MAX: u32 = 5;
 const SLOW_FAILURE: Duration = Duration::from_secs(1);
 const UNREADABLE_FOR: Duration = Duration::from_secs(60);
 
@@ -55,10 +55,10 @@ impl ListEntry {
 
         let began = Instant::now();
         let request = http.get(format!("{}/models", model.base()));
-        let list = http::json::<Value>(request.timeout(LIST_TIME_MAX), LIST_BYTES_MAX).await;
+        let list = http::json::<Value>(request.timeout(ENTRY_TIME_MAX), LIST_BYTES_MAX).await;
         let failures = match &list {
             Ok(_) => 0,
-            Err(_) if began.elapsed() > SLOW_FAILURE => FAILURES_MAX,
+            Err(_) if began.elapsed() > SLOW_FAILURE => QUICK_FAILURES_MAX,
             Err(_) => latest.as_ref().map_or(0, |old| old.failures) + 1,
         };
         let entry = match &list {
@@ -101,7 +101,7 @@ impl ListReading {
     fn is_recent(&self, age_max: Duration) -> bool {
         let holds_for = match self.failures {
             0 => age_max,
-            1..FAILURES_MAX => Duration::ZERO,
+            1..QUICK_FAILURES_MAX => Duration::ZERO,
             _ => age_max.min(UNREADABLE_FOR),
         };
         self.at.elapsed() < holds_for

@@ -8,7 +8,7 @@ use super::repeats::SaidBefore;
 use parlor_model::World;
 use std::sync::Arc;
 
-const ASKED_MAX: u32 = 4;
+const TRIAL_CALLS_MAX: u32 = 4;
 
 /// Asks for one word, streamed and with the settings used for the lines of `world`. Asks again if the reply shows
 /// that later requests will use different settings. Returns the word, if the reply has one. Unlike a
@@ -41,7 +41,7 @@ pub async fn try_out(model: &dyn Model, world: &World) -> Result<Option<String>,
             Ok(_) => model.habits().has_untried_settings,
             Err(error) => error.next_room.is_some(),
         };
-        if asked == ASKED_MAX || !would_differ {
+        if asked == TRIAL_CALLS_MAX || !would_differ {
             return Ok(draft.finish(&result?));
         }
     }

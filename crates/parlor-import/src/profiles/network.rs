@@ -83,6 +83,7 @@ impl Profiles {
         };
         let by_labels = by(&list.names);
         let has_misses = by_labels.as_ref().map_or(true, |naming| naming.misses > 0);
+
         if has_misses && list.is_numbered {
             let rows = list
                 .names
@@ -93,6 +94,7 @@ impl Profiles {
                 return self.naming_of_rows(list, by_labels, naming);
             }
         }
+
         if !has_misses || list.ids.len() != list.names.len() {
             return by_labels;
         }

@@ -72,6 +72,7 @@ pub(super) async fn ask_model(
 ) -> Result<FreshReply, WastedTry> {
     let client = model.client.clone();
     let client = client.map_err(|why| WastedTry::failed(TokenCount::default(), why))?;
+
     let sampling = Sampling {
         temperature: model.thinking.temperature,
         ..Sampling::default()
@@ -110,6 +111,7 @@ pub(super) async fn ask_model(
             return Err(WastedTry::failed(error.spent, why));
         }
     };
+
     if let Some(room) = answer.next_room {
         return Err(WastedTry {
             tokens: answer.spent,

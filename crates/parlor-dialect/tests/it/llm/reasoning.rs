@@ -305,7 +305,7 @@ fn roomy_answer() -> ModelRequest {
 }
 
 #[tokio::test]
-async fn an_answer_cannot_use_its_room_to_go_on_talking() {
+async fn an_answer_ends_at_its_limit_even_if_room_for_reasoning_is_left() {
     let provider = reasoning_for(100, RunningOut::Empty).await;
     provider.reply_with(|_| "and ".repeat(500));
     for of in Provider::ALL {

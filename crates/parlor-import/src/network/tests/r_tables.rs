@@ -212,7 +212,7 @@ fn behind(cells: &[&str], rows: &[String]) -> Vec<String> {
 }
 
 #[test]
-fn placeholders_beside_a_named_column_are_no_matrix() {
+fn v1_and_v2_beside_a_named_column_are_read_as_an_edge_list() {
     let pairs = ["1,2", "1,3", "2,4", "3,1", "4,2"].map(str::to_owned);
     let weighted = pairs.clone().map(|pair| pair + ",2");
     let mut texts = numbered_forms(&["X", "V1", "V2"], &behind(&ROW_NUMBERS, &pairs));

@@ -229,6 +229,7 @@ pub(crate) async fn import_session(
         request,
     )
     .await?;
+
     let (summaries, cost) = match query.summaries {
         Some(false) => (ImportSummaries::Skip, ImportCost::default()),
         _ => (
