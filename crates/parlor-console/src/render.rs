@@ -57,11 +57,22 @@ impl Terminal {
                 let names: Vec<_> = made.characters.iter().map(|c| c.name.as_str()).collect();
                 let from = made.from.as_ref().map(|from| from.name.as_str());
                 let scene = &made.incident.text;
+                let heading = made.incident.part_of().map_or_else(String::new, |told| {
+                    self.storyline_heading(&told.title, told.part, told.parts)
+                });
                 from.filter(|_| made.state == MoveState::Sent)
-                    .map(|from| self.owl_post(from, &names, scene, &made.inbox))
+                    .map(|from| heading + &self.owl_post(from, &names, scene, &made.inbox))
             }
             Happening::Paced(pace) => Some(self.dim(&format!("── a line every {pace}"))),
         }
+    }
+
+    /// The line, with its line break, that stands above a move whose scene is a part of a storyline.
+    pub fn storyline_heading(self, title: &str, part: u32, parts: u32) -> String {
+        format!(
+            "Story: {} (part {part} of {parts})\n",
+            self.bold(&plain(title))
+        )
     }
 
     /// Renders a move: who leaves which place, what happened there, and the inbox that they are sent to.

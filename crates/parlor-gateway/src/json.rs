@@ -508,6 +508,10 @@ pub(crate) struct Move {
     pub(crate) took_part: Vec<String>,
     /// The outcome.
     pub(crate) consequence: String,
+    /// The storyline of which the scene is a part; left out if it stands alone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) storyline: Option<StorylinePart>,
     /// Who decided: `start`, `script`, `model` or `hand`.
     pub(crate) by: String,
     /// When they set out.
@@ -517,8 +521,24 @@ pub(crate) struct Move {
     pub(crate) arrived_at: Option<DateTime<Utc>>,
 }
 
+/// Where a scene stands in a storyline. All its parts have the same `group`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, ToSchema)]
+pub(crate) struct StorylinePart {
+    /// The storyline's title.
+    pub(crate) title: String,
+    /// The number of this part, from 1.
+    pub(crate) part: u32,
+    /// How many parts the storyline has.
+    pub(crate) parts: u32,
+}
+
 impl From<model::Move> for Move {
     fn from(made: model::Move) -> Self {
+        let storyline = made.incident.part_of().map(|told| StorylinePart {
+            title: told.title.clone(),
+            part: told.part,
+            parts: told.parts,
+        });
         let name = |named: &model::NameAndSlug| named.name.clone();
         let slug = |named: &model::NameAndSlug| named.slug.to_string();
         Self {
@@ -538,6 +558,7 @@ impl From<model::Move> for Move {
             scene: made.incident.text,
             took_part: strings(made.incident.took_part),
             consequence: made.incident.consequence,
+            storyline,
             by: made.by.word().to_owned(),
             at: made.sent_at,
             arrived_at: made.arrived_at,

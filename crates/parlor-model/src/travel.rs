@@ -57,6 +57,52 @@ pub struct Incident {
     pub took_part: Vec<Name>,
     /// What came of it, in a few words.
     pub consequence: String,
+    /// The storyline that the travellers are in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storyline: Option<StorylineProgress>,
+    /// Which of the world's written lines their group has used, including this one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deck: Option<GroupDeck>,
+}
+
+impl Incident {
+    /// The storyline of which this scene is a part. On a detour, the scene is not a part of it.
+    pub fn part_of(&self) -> Option<&StorylineProgress> {
+        self.storyline.as_ref().filter(|told| told.detours == 0)
+    }
+}
+
+/// How far a storyline has come. Its characters are those of the move, in the order of its roles.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StorylineProgress {
+    /// Its title as the world file has it, which identifies it.
+    pub storyline: String,
+    /// Its title with the placeholders filled in.
+    pub title: String,
+    /// The latest part that was told, from 1.
+    pub part: u32,
+    pub parts: u32,
+    /// The thing that it is about.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub thing: Option<String>,
+    /// The points of its first two roles.
+    pub points: [u32; 2],
+    /// The number of moves since that part.
+    pub detours: u32,
+}
+
+/// A group's share of the world's written lines, and which lines it has used.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct GroupDeck {
+    /// Which share is the group's, from 0.
+    pub share: u32,
+    pub shares: u32,
+    /// The [`Move::hop`] at which `used` was last emptied.
+    pub since: u32,
+    /// One bit for each line, in hexadecimal digits.
+    pub used: String,
 }
 
 /// Longest scene, in words.

@@ -66,6 +66,7 @@ pub(crate) fn load_with(
         schema: || serde_json::json!({}),
         characters: |_| Vec::new(),
         dialects: |_| Vec::new(),
+        problems: |_| Vec::new(),
         needs_places: false,
         brings_cast: false,
         needs_sessions: false,

@@ -77,6 +77,10 @@ const fn entry<S: MechanicSettings>(build: BuildMechanic) -> MechanicRegistratio
             schema: || schemars::schema_for!(S).to_value(),
             characters: |value| S::deserialize(value).map_or(Vec::new(), |s| s.characters()),
             dialects: |value| S::deserialize(value).map_or(Vec::new(), |s| s.dialects()),
+            problems: |world| match settings::of::<S>(world) {
+                Ok(Some(settings)) => settings.problems(world),
+                Ok(None) | Err(_) => Vec::new(),
+            },
             needs_places: S::NEEDS_PLACES,
             brings_cast: S::BRINGS_CAST,
             needs_sessions: S::NEEDS_SESSIONS,

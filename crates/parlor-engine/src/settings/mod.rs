@@ -23,7 +23,7 @@ pub mod travel;
 
 use crate::EngineError;
 use parlor_model::World;
-use parlor_model::world::check::Needs;
+use parlor_model::world::check::{Needs, SettingsProblem};
 
 /// A dialect named in settings: the settings key, the dialect's name, and the requirement it must meet.
 pub(crate) type NamedDialect = (&'static str, String, Needs);
@@ -48,6 +48,11 @@ pub(crate) trait MechanicSettings:
 
     /// Dialects that the settings name.
     fn dialects(&self) -> Vec<NamedDialect> {
+        Vec::new()
+    }
+
+    /// The mistakes in the settings that only the whole world shows.
+    fn problems(&self, _world: &World) -> Vec<SettingsProblem> {
         Vec::new()
     }
 }

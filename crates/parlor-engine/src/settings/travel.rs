@@ -12,8 +12,15 @@
     reason = "editors show these comments, and brackets name a table"
 )]
 
+mod check;
+mod script;
+
+pub use script::{IncidentTable, PartTable, SceneRoles, StorylineTable};
+pub(crate) use script::{can_play, fill_line, happens_at};
+
 use super::{MechanicSettings, NamedDialect};
-use parlor_model::world::check::Needs;
+use parlor_model::World;
+use parlor_model::world::check::{Needs, SettingsProblem};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -36,8 +43,8 @@ pub struct Travel {
     /// After how many moves away from home a character is tired and goes home.
     #[schemars(range(min = 1, max = 1000))]
     pub tired_after: u32,
-    /// The dialect that narrates what happens: a name under [dialects], not a language model. Default: one
-    /// plain sentence.
+    /// The dialect that narrates what happens if none of the incidents fits: a name under [dialects], not a language
+    /// model. Default: one plain sentence.
     #[schemars(with = "String")]
     pub scenes: Option<String>,
     /// The language model that decides where characters go: a name under [dialects] of kind "llm". Default: the rules
@@ -48,6 +55,12 @@ pub struct Travel {
     /// casts a spell."
     #[schemars(with = "String", length(min = 1, max = 2000))]
     pub directions: Option<String>,
+    /// What can happen in a single scene, and to whom.
+    #[schemars(length(max = 2000))]
+    pub incidents: Vec<IncidentTable>,
+    /// Stories that go on over several moves. They begin only in moves that the rules decide.
+    #[schemars(length(max = 200))]
+    pub storylines: Vec<StorylineTable>,
 }
 
 impl Default for Travel {
@@ -61,6 +74,8 @@ impl Default for Travel {
             scenes: None,
             mind: None,
             directions: None,
+            incidents: Vec::new(),
+            storylines: Vec::new(),
         }
     }
 }
@@ -75,5 +90,9 @@ impl MechanicSettings for Travel {
         let mind = self.mind.clone();
         let mind = mind.map(|name| ("mind", name, Needs::Model));
         scenes.into_iter().chain(mind).collect()
+    }
+
+    fn problems(&self, world: &World) -> Vec<SettingsProblem> {
+        check::problems(world, &self.incidents, &self.storylines)
     }
 }

@@ -1,6 +1,6 @@
 //! Starts a run: everyone is at home, and groups start from the places where people are.
 
-use super::row;
+use super::{deck, row};
 use crate::settings::travel::Travel;
 use chrono::{DateTime, Utc};
 use parlor_model::dice::Roll;
@@ -13,7 +13,8 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Creates run `id` of a world, with dice from `seed`. The first moves are due one pace after `now`.
+/// Creates run `id` of a world, with dice from `seed`. The first group is due at once, and the others
+/// are spread over one pace, so that scenes come one by one.
 pub fn begin(
     world: &World,
     travel: &Travel,
@@ -46,13 +47,16 @@ pub fn begin(
             inbox: world.inbox_of_place(place),
             characters: Vec::new(),
             tired: Vec::new(),
-            incident: Incident::default(),
+            incident: Incident {
+                deck: deck::dealt(travel, n, groups),
+                ..Incident::default()
+            },
             by: MovedBy::Start,
             state: MoveState::Sent,
             sent_at: now,
             arrived_at: None,
         };
-        run.sends.push(row(&made, pace));
+        run.sends.push(row(&made, pace * n / groups));
         run.starts.push(made);
     }
     run

@@ -65,7 +65,12 @@ fn comes_along(
     travel.company * base
 }
 
-fn wants_home(stop: &Stop<'_>, travel: &Travel, here: &Occupant, who: &Character) -> bool {
+pub(super) fn wants_home(
+    stop: &Stop<'_>,
+    travel: &Travel,
+    here: &Occupant,
+    who: &Character,
+) -> bool {
     let home = stop.world.home_of(who);
     let is_away = home.is_some_and(|home| home.slug != stop.place.slug);
     is_away && here.tired >= travel.tired_after

@@ -48,6 +48,7 @@ pub fn incident_of(place: &Place, departure: &Departure, words: Option<String>) 
         took_part: took_part.collect(),
         consequence,
         text,
+        ..Incident::default()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The rules of journeys ([`crate::settings::travel`]), as pure functions.
 //!
 //! ```text
-//! arrival + place ──▶ decide ──▶ ArrivalOutcome::Send(departure) ──▶ (a dialect or a model tells what happens)
+//! arrival + place ──▶ decide ──▶ ArrivalOutcome::Send(departure) ──▶ (a written line, a dialect or a model tells what happens)
 //!                                                        ──▶ settle ──▶ Effects
 //! ```
 //!
@@ -10,11 +10,15 @@
 //! another place ([`relief()`]), and the waiting travellers arrive when the place is back.
 
 mod begin;
+mod casting;
 mod choose;
+mod deck;
 mod incident;
 mod past;
 mod question;
 mod relief;
+mod storyline;
+mod written;
 
 pub use begin::{at_home, begin};
 pub use incident::{incident_of, prompt_of};
@@ -191,9 +195,10 @@ impl Stop<'_> {
             arrives: Some(arrival.id),
             at: now,
         };
-        let Some((departure, incident, by)) = departure else {
+        let Some((departure, mut incident, by)) = departure else {
             return effects;
         };
+        incident.deck = incident.deck.or_else(|| arrival.incident.deck.clone());
 
         let on_the_way = |who: &Arc<Character>| {
             let here = self.record.here.iter().find(|here| here.slug == who.slug);

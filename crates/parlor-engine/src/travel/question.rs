@@ -99,6 +99,9 @@ fn task(
         "Tell in one sentence of at most {SCENE_WORDS_MAX} words what happens here, and what comes \
          of it in a few words. Let it follow from what happened before, where that goes on. "
     );
+    if stop.people().iter().any(|(_, who)| !who.groups.is_empty()) {
+        task.push_str("Let everybody do only what somebody of their kind can do. ");
+    }
     let _ = match passing {
         Some(passing) => write!(
             task,
@@ -144,6 +147,9 @@ fn describe(
     let name = &character.name;
     let likes = character.likes.join(", ");
     let _ = write!(text, "- {name} (home: {home}{news}{tired}) likes: {likes}");
+    if !character.groups.is_empty() {
+        let _ = write!(text, "; is: {}", character.groups.join(", "));
+    }
     let friends = character.friends.iter().take(FRIENDS_MAX);
     let friends = friends.filter_map(|friend| stop.world.character(friend));
     let friends: Vec<&str> = friends.map(|friend| friend.name.as_str()).collect();
@@ -218,6 +224,7 @@ impl TravelChoice {
             text: one_line(self.scene.clone()),
             took_part: names(&go),
             consequence: one_line(self.consequence.clone()),
+            ..Incident::default()
         };
         Some((stop.departure(go, to, aim), incident))
     }

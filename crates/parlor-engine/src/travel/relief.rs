@@ -4,7 +4,8 @@ use chrono::{DateTime, Utc};
 use parlor_model::{Incident, Move, MoveState, MovedBy, Slug, World};
 
 /// The move with which the group of `waiting` continues: it restarts at the most crowded place. `crowds` lists the
-/// slugs of places that are up, with their head counts. The travellers in `waiting` arrive once their place is back.
+/// slugs of places that are up, with their head counts. The travellers in `waiting` arrive once their place is back,
+/// and a storyline that they were in is left unfinished.
 /// `None` while nobody is at a place that is up.
 ///
 /// Subtracts `group_max` from that crowd, so that the next group finds someone too.
@@ -30,7 +31,10 @@ pub fn relief(
         inbox: world.inbox_of_place(place),
         characters: Vec::new(),
         tired: Vec::new(),
-        incident: Incident::default(),
+        incident: Incident {
+            deck: waiting.incident.deck.clone(),
+            ..Incident::default()
+        },
         by: MovedBy::Start,
         state: MoveState::Sent,
         sent_at: now,

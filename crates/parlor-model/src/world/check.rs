@@ -66,12 +66,24 @@ pub struct MechanicEntry {
     pub characters: fn(&serde_json::Value) -> Vec<(&'static str, String)>,
     /// Dialects that its settings name, each with its key and what it must be.
     pub dialects: fn(&serde_json::Value) -> Vec<(&'static str, String, Needs)>,
+    /// The mistakes in its settings that only the whole world shows. It is asked if the file has no others.
+    pub problems: fn(&World) -> Vec<SettingsProblem>,
     /// True if it needs places, and a home for every character.
     pub needs_places: bool,
     /// True if it creates its own cast, so that the file need not have one.
     pub brings_cast: bool,
     /// True if what it creates belongs to a person, so the world must require signing in.
     pub needs_sessions: bool,
+}
+
+/// A mistake in a mechanic's settings.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SettingsProblem {
+    /// Where it is: a JSON pointer into the mechanic's table.
+    pub pointer: String,
+    pub message: String,
+    /// How to fix it.
+    pub help: String,
 }
 
 /// A kind of dialect, as far as the file format is concerned.

@@ -14,4 +14,5 @@ mod injection;
 mod knowledge;
 mod runs;
 mod slow;
+mod storylines;
 mod topics;

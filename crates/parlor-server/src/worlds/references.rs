@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use std::sync::Arc;
 
 /// The keys that can hold the name of a character or a place.
-const NAMING_KEYS: [&str; 10] = [
+const NAMING_KEYS: [&str; 14] = [
     "/characters/*/friends/*",
     "/characters/*/place",
     "/characters/*/haunts/*",
@@ -20,6 +20,17 @@ const NAMING_KEYS: [&str; 10] = [
     "/actions/*/by/*",
     "/mystery/culprit",
     "/mechanics/aside/by",
+    "/mechanics/travel/incidents/*/at/*",
+    "/mechanics/travel/incidents/*/who/*/*",
+    "/mechanics/travel/storylines/*/scenes/*/at/*",
+    "/mechanics/travel/storylines/*/who/*/*",
+];
+
+/// The lists from which a character is dropped when it is removed.
+const DROPPING_KEYS: [&str; 3] = [
+    "/characters/*/friends/*",
+    "/mechanics/travel/incidents/*/who/*/*",
+    "/mechanics/travel/storylines/*/who/*/*",
 ];
 
 /// Applies a form's changes to a world file's text. `saved` returns the world as it was last saved.
@@ -169,8 +180,8 @@ fn opinions_about(document: &Value, slug: &str) -> Vec<String> {
         .collect()
 }
 
-/// Removes a character, and the bonds that the others have with it. Facts and actions that name it are left to the
-/// author, whom the check leads there: a fact that nobody knows is a change to the story.
+/// Removes a character, its roles, and the bonds that the others have with it. Facts and actions that name it are left
+/// to the author, whom the check leads there: a fact that nobody knows is a change to the story.
 fn removal(
     document: &Value,
     pointer: String,
@@ -184,12 +195,11 @@ fn removal(
         .or_else(|| Some(parlor_model::Slug::of_name(name)?.to_string()))
         .unwrap_or_default();
 
-    let friends = matching(document, "/characters/*/friends/*")
-        .into_iter()
-        .rev();
-    let friends = friends.filter(|(_, friend)| *friend == name || *friend == slug.as_str());
-
-    friends
+    DROPPING_KEYS
+        .iter()
+        .flat_map(|pattern| matching(document, pattern))
+        .rev()
+        .filter(|(_, listed)| *listed == name || *listed == slug.as_str())
         .map(|(pointer, _)| pointer)
         .chain(opinions_about(document, &slug))
         .chain([pointer.clone()])

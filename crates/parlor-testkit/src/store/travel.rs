@@ -46,6 +46,12 @@ pub(super) fn made(run: RunId, n: u32, from: Option<&str>, to: &str, who: &[&str
             text: format!("scene {n}"),
             took_part: who.iter().map(|who| who.to_uppercase().into()).collect(),
             consequence: "off".to_owned(),
+            storyline: Some(parlor_model::travel::StorylineProgress {
+                part: 1,
+                thing: Some("hat".to_owned()),
+                ..Default::default()
+            }),
+            deck: None,
         },
         by: if from.is_some() {
             MovedBy::Script

@@ -294,9 +294,14 @@ impl StepRunner {
             ArrivalOutcome::Send(departure) => Some(departure),
         };
 
+        // A storyline that is under way is told to its end without the model, which could contradict it.
+        let continued = departure
+            .as_ref()
+            .and_then(|_| stop.continue_storyline(travel));
         let choice = arrival.choice.as_ref();
         let chosen = choice.and_then(|choice| choice.at(&stop, travel));
         if let (Some(_), Some(decision_model)) = (&departure, self.decision_model(&world.name))
+            && continued.is_none()
             && chosen.is_none()
             && !arrival.undecided
             && arrival.asked < ASKED_MAX
@@ -305,18 +310,25 @@ impl StepRunner {
             return defer(DeferredWork::Arrival(pending));
         }
 
-        let onward = match (&departure, &chosen) {
-            (None, _) => None,
+        let onward = match (departure, continued, chosen) {
+            (None, ..) => None,
+            (Some(_), Some(continued), _) => Some((continued, MovedBy::Script)),
             // The model's choice wins over the rules, if any of it still applies.
-            (Some(_), Some((chosen, incident))) => Some((chosen, incident.clone(), MovedBy::Model)),
-            (Some(departure), None) => {
-                let incident = narrate(&running, &stop, travel, departure, &mut arrival).await;
-                Some((departure, incident, MovedBy::Script))
+            (Some(_), None, Some(chosen)) => Some((chosen, MovedBy::Model)),
+            (Some(departure), None, None) => {
+                let scripted = script(&running, &stop, travel, departure, &mut arrival).await;
+                Some((scripted, MovedBy::Script))
             }
         };
 
         let pace = record.pace.map_or(engine.pace(), Pace::duration);
-        let effects = stop.settle(onward, self.clock.now(), pace);
+        let now = self.clock.now();
+        let effects = match onward {
+            Some(((departure, incident), by)) => {
+                stop.settle(Some((&departure, incident, by)), now, pace)
+            }
+            None => stop.settle(None, now, pace),
+        };
         Progress::Commit(self.prepare_arrival(world, arrival, effects))
     }
 
@@ -453,6 +465,24 @@ impl StepRunner {
         let prepared = self.retry_later(delivered, inbox, delivered.tries(), wait);
         prepared.tracked(arrival.spans)
     }
+}
+
+/// What happens without a model: a storyline begins, or else `departure` sets out after a single scene.
+async fn script(
+    running: &RunningWorld,
+    stop: &Stop<'_>,
+    travel: &Travel,
+    departure: Departure,
+    arrival: &mut ArrivalStep,
+) -> (Departure, Incident) {
+    if let Some(begun) = stop.begin_storyline(travel) {
+        return begun;
+    }
+    let incident = match stop.written_incident(travel, &departure) {
+        Some(written) => written,
+        None => narrate(running, stop, travel, &departure, arrival).await,
+    };
+    (departure, incident)
 }
 
 /// Describes the incident at a place, using the place's dialect if it has one.

@@ -25,7 +25,7 @@ use std::sync::Arc;
 use uuid::Uuid;
 
 /// The number of moves that are played in a world with travel.
-const PLAYED_MOVES: u32 = 12;
+const PLAYED_MOVES: u32 = 24;
 
 /// Plays a conversation until it ends or the output is closed. Unless the arguments ask for a conversation, a world
 /// with travel plays a run instead, and the posts of a world's bots come first. The clock starts at a fixed moment and

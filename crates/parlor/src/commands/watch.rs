@@ -180,7 +180,10 @@ impl WatchTarget {
             TranscriptFormat::Jsonl => say(data)?,
             TranscriptFormat::Text => {
                 let terminal = Terminal::stdout();
-                say(&terminal.owl_post(&from, &who, &moved.scene, &moved.queue))?;
+                let heading = moved.storyline.map_or_else(String::new, |told| {
+                    terminal.storyline_heading(&told.title, told.part, told.parts)
+                });
+                say(&(heading + &terminal.owl_post(&from, &who, &moved.scene, &moved.queue)))?;
             }
         }
         Ok(self.count_one())
@@ -199,6 +202,7 @@ struct MoveEvent {
     from: Option<String>,
     characters: Vec<String>,
     scene: String,
+    storyline: Option<parlor_model::travel::StorylineProgress>,
     queue: String,
     state: String,
 }

@@ -43,6 +43,10 @@ pub(crate) struct PlaceState {
     /// How many characters it holds; null: any number.
     #[schema(required = true)]
     pub(crate) capacity: Option<u32>,
+    /// The slug of the place that is passed on the way here and back; left out if the way is direct.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(nullable = false)]
+    pub(crate) via: Option<String>,
     /// Its queue or topic.
     pub(crate) queue: String,
     /// True while a running process handles arrivals.

@@ -303,6 +303,7 @@ async fn states_of(app: &AppState, world: &World) -> Result<States, Problem> {
             slug: place.slug.to_string(),
             about: place.about.clone(),
             capacity: place.capacity,
+            via: place.via.as_ref().map(Slug::to_string),
             queue: inboxes.get(n).cloned().unwrap_or_default(),
             up: living.iter().any(serves),
             waiting: statuses.get(n).map(|status| status.ready),

@@ -91,7 +91,22 @@ impl CheckContext<'_> {
             index: CastIndex::default(),
             setting: Arc::default(),
         };
-        Some(world.indexed())
+        let world = world.indexed();
+        self.settings(&world);
+        Some(world)
+    }
+
+    /// Lets each mechanic check its settings against the world, unless an earlier problem has left that incomplete.
+    fn settings(&self, world: &World) {
+        if !self.findings.borrow().is_empty() {
+            return;
+        }
+        for entry in &self.vocabulary.mechanics {
+            for problem in (entry.problems)(world) {
+                let at = format!("/mechanics/{}{}", escape(entry.name), problem.pointer);
+                self.report_with_help(&at, problem.message, &problem.help);
+            }
+        }
     }
 
     fn name(&self, name: &str) -> Option<Slug> {

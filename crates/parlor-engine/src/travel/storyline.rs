@@ -1,0 +1,327 @@
+//! Storylines: scenes that lead to others over several moves.
+//!
+//! A storyline's characters are exactly the travellers of its group, in the order of its roles, and the rest of its
+//! state travels in their move ([`StorylineProgress`]). They arrive and leave in one commit, so nobody can take one of
+//! them away in between, and each part is told exactly once.
+
+use super::casting::{SceneNames, cast_roles, in_random_order, sentence_of};
+use super::deck::{DeckInHand, first_of_storyline};
+use super::{Departure, Stop, choose, incident_of};
+use crate::settings::travel::{PartTable, StorylineTable, Travel, can_play, happens_at};
+use parlor_model::dice::Roll;
+use parlor_model::travel::StorylineProgress;
+use parlor_model::world::Place;
+use parlor_model::{Character, Incident};
+use std::cmp::Ordering;
+use std::sync::Arc;
+
+/// After this many moves in a row that reach no place for the next part, a storyline is given up.
+const DETOURS_MAX: u32 = 4;
+/// What is left of a storyline's chance while its group remembers having told it.
+const RERUN_CHANCE: f64 = 0.25;
+
+/// A storyline under way, at one arrival.
+struct OpenStoryline<'a> {
+    stop: &'a Stop<'a>,
+    travel: &'a Travel,
+    table: &'a StorylineTable,
+    /// The card of its first line.
+    first_card: usize,
+    cast: Vec<&'a Arc<Character>>,
+    progress: StorylineProgress,
+    deck: DeckInHand,
+    roll: Roll,
+}
+
+impl Stop<'_> {
+    /// Begins a storyline with characters who are here, if the dice say so. They then leave instead of those whom
+    /// the rules chose. None begins while a group is passing through, or directly after another has ended.
+    pub fn begin_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
+        let arrival = self.arrival;
+        let is_busy = arrival.bound_for.is_some() || arrival.incident.storyline.is_some();
+        if travel.storylines.is_empty() || is_busy {
+            return None;
+        }
+        let mut roll = self.dice.roll("storyline");
+        let deck = DeckInHand::of(travel, arrival);
+
+        // A storyline belongs to one group, so that it is not under way twice at once.
+        let all = travel.storylines.iter().enumerate();
+        let drawn = all.filter(|(index, table)| deck.owns(*index) && roll.chance(table.chance));
+        let drawn = drawn.collect();
+        in_random_order(drawn, &mut roll)
+            .find_map(|(index, _)| OpenStoryline::begin(self, travel, index)?.tell_part())
+    }
+
+    /// Continues the storyline that the arriving group is in. `None` if there is none, or it can't go on.
+    pub fn continue_storyline(&self, travel: &Travel) -> Option<(Departure, Incident)> {
+        let story = OpenStoryline::resume(self, travel)?;
+        if story
+            .lines_at(story.progress.part + 1, self.place)
+            .next()
+            .is_some()
+        {
+            story.tell_part()
+        } else {
+            story.make_detour()
+        }
+    }
+}
+
+impl<'a> OpenStoryline<'a> {
+    /// The storyline before its first part, if it has an unused opening here and time to end, and can be cast.
+    fn begin(stop: &'a Stop<'a>, travel: &'a Travel, index: usize) -> Option<Self> {
+        let table = travel.storylines.get(index)?;
+        let progress = StorylineProgress {
+            storyline: table.title.clone(),
+            parts: table.parts(),
+            ..StorylineProgress::default()
+        };
+        let mut story = Self::new(stop, travel, index, Vec::new(), progress)?;
+        let has_time = stop.arrival.left.is_none_or(|left| left >= table.parts());
+        if !has_time || !story.has_unused_line(1, stop.place) {
+            return None;
+        }
+
+        let mut openings = story.lines_at(1, stop.place);
+        let is_rerun = openings.any(|(card, ..)| !story.deck.is_unused(card));
+        if is_rerun && !story.roll.chance(RERUN_CHANCE) {
+            return None;
+        }
+
+        let people = stop.people().into_iter();
+        let rested = people.filter(|(here, who)| !choose::wants_home(stop, travel, here, who));
+        let rested = rested.map(|(_, who)| who).collect();
+        let rested: Vec<_> = in_random_order(rested, &mut story.roll).collect();
+        story.cast = cast_roles(&table.who, &rested, &|cast| has_sides(table, cast))?;
+        story.draw_thing();
+        Some(story)
+    }
+
+    /// The storyline of the arrival, unless the world has changed so that it no longer fits.
+    fn resume(stop: &'a Stop<'a>, travel: &'a Travel) -> Option<Self> {
+        let progress = stop.arrival.incident.storyline.as_ref()?;
+        let mut tables = travel.storylines.iter().enumerate();
+        let (index, table) = tables.find(|(_, table)| table.title == progress.storyline)?;
+
+        let people = stop.people();
+        let cast = stop.arrival.characters.iter().map(|traveller| {
+            let found = people.iter().find(|(here, _)| here.slug == traveller.slug);
+            found.map(|(_, who)| *who)
+        });
+        let cast: Vec<_> = cast.collect::<Option<_>>()?;
+
+        let mut roles = cast.iter().zip(table.who.values());
+        let mut things = table.things.iter();
+        let still_fits = progress.part < progress.parts
+            && progress.parts == table.parts()
+            && cast.len() == table.who.len()
+            && roles.all(|(who, words)| can_play(who, words))
+            && has_sides(table, &cast)
+            && (table.things.is_empty()
+                || things.any(|thing| Some(thing) == progress.thing.as_ref()));
+        still_fits.then(|| Self::new(stop, travel, index, cast, progress.clone()))?
+    }
+
+    fn new(
+        stop: &'a Stop<'a>,
+        travel: &'a Travel,
+        index: usize,
+        cast: Vec<&'a Arc<Character>>,
+        progress: StorylineProgress,
+    ) -> Option<Self> {
+        let table = travel.storylines.get(index)?;
+        Some(Self {
+            stop,
+            travel,
+            table,
+            first_card: first_of_storyline(travel, index) + table.things.len(),
+            cast,
+            progress,
+            deck: DeckInHand::of(travel, stop.arrival),
+            roll: stop.dice.roll("part"),
+        })
+    }
+
+    fn draw_thing(&mut self) {
+        let things = (self.first_card - self.table.things.len()..).zip(&self.table.things);
+        let things = in_random_order(things.collect(), &mut self.roll);
+        if let Some((card, thing)) = things.min_by_key(|(card, _)| !self.deck.is_unused(*card)) {
+            self.deck.mark_used(card);
+            self.progress.thing = Some(thing.clone());
+        }
+    }
+
+    /// The lines of a part that can be told at a place, each with its card and its table.
+    fn lines_at(
+        &self,
+        part: u32,
+        place: &'a Place,
+    ) -> impl Iterator<Item = (usize, &'a PartTable, &'a String)> + use<'a> {
+        let scenes = self.table.scenes.iter();
+        let numbered = scenes.scan(self.first_card, |next, scene| {
+            let first = *next;
+            *next += scene.lines.len();
+            Some((first, scene))
+        });
+        numbered
+            .filter(move |(_, scene)| scene.part == part && happens_at(&scene.at, place))
+            .flat_map(|(first, scene)| {
+                (first..)
+                    .zip(&scene.lines)
+                    .map(move |(card, line)| (card, scene, line))
+            })
+    }
+
+    fn has_unused_line(&self, part: u32, place: &'a Place) -> bool {
+        self.lines_at(part, place)
+            .any(|(card, ..)| self.deck.is_unused(card))
+    }
+
+    /// Tells the next part here, and sends the characters on.
+    fn tell_part(mut self) -> Option<(Departure, Incident)> {
+        self.progress.part += 1;
+        self.progress.detours = 0;
+        let departure = self.departure()?;
+
+        let lines = self.lines_at(self.progress.part, self.stop.place).collect();
+        let mut lines: Vec<_> = in_random_order(lines, &mut self.roll).collect();
+        lines.sort_by_key(|(card, ..)| !self.deck.is_unused(*card));
+        let scorer = self.roll.below(2);
+
+        let (card, points, text, title) = lines.into_iter().find_map(|(card, scene, line)| {
+            let mut points = self.progress.points;
+            points[scorer] = points[scorer].saturating_add(scene.points);
+            let names = StorylineNames {
+                scene: SceneNames {
+                    roles: &self.table.who,
+                    cast: &self.cast,
+                    here: self.stop.place,
+                    to: &departure.to,
+                },
+                table: self.table,
+                thing: self.progress.thing.as_ref(),
+                points,
+                scorer,
+            };
+            let text = sentence_of(line, |name| names.value_of(name))?;
+            let title = sentence_of(&self.table.title, |name| names.value_of(name))?;
+            Some((card, points, text, title))
+        })?;
+
+        self.deck.mark_used(card);
+        let incident = Incident {
+            storyline: Some(StorylineProgress {
+                title,
+                points,
+                ..self.progress
+            }),
+            deck: self.deck.into_carried(),
+            ..incident_of(self.stop.place, &departure, Some(text))
+        };
+        Some((departure, incident))
+    }
+
+    /// Sends the characters on from a place where the next part can't happen. The scene is an ordinary one.
+    fn make_detour(mut self) -> Option<(Departure, Incident)> {
+        if self.progress.detours >= DETOURS_MAX {
+            return None;
+        }
+        self.progress.detours += 1;
+
+        let departure = self.departure()?;
+        let written = self.stop.written_incident(self.travel, &departure);
+        let incident = Incident {
+            storyline: Some(self.progress),
+            ..written.unwrap_or_else(|| incident_of(self.stop.place, &departure, None))
+        };
+        Some((departure, incident))
+    }
+
+    /// Where the characters go: to a place for the next part if they can, preferably one with an unused line, and
+    /// then a near one. After the last part, they go to the home of the first. `None` if no place has room for them all.
+    fn departure(&mut self) -> Option<Departure> {
+        let stop = self.stop;
+        let others = stop.world.places.iter();
+        let open = others.filter(|aim| aim.slug != stop.place.slug && stop.has_room(aim));
+        let ways = open.filter_map(|aim| Some((aim, stop.way_to(aim)?)));
+        let ways = ways.filter(|(_, to)| stop.group_max(self.travel, to) >= self.cast.len());
+        let ways: Vec<_> = in_random_order(ways.collect(), &mut self.roll).collect();
+
+        let next = self.progress.part + 1;
+        let is_over = next > self.progress.parts;
+        let home = self.cast.first().and_then(|who| stop.world.home_of(who));
+        let (aim, to) = ways.into_iter().max_by_key(|(aim, to)| {
+            let is_wanted = if is_over {
+                home.is_some_and(|home| home.slug == aim.slug)
+            } else {
+                self.lines_at(next, aim).next().is_some()
+            };
+            let is_near = aim.slug == to.slug;
+            (is_wanted, self.has_unused_line(next, aim), is_near)
+        })?;
+
+        let go = self.cast.iter().copied().cloned().collect();
+        Some(stop.departure(go, to, aim))
+    }
+}
+
+/// True if the storyline has no sides, or its two characters are on different ones.
+fn has_sides(table: &StorylineTable, cast: &[&Arc<Character>]) -> bool {
+    let mut sides = cast.iter().map(|who| table.side_of(who));
+    table.sides.is_empty()
+        || matches!((sides.next(), sides.next()), (Some(Some(one)), Some(Some(other))) if one != other)
+}
+
+/// What a storyline's line can name.
+struct StorylineNames<'a> {
+    scene: SceneNames<'a>,
+    table: &'a StorylineTable,
+    thing: Option<&'a String>,
+    /// The points of the first two roles, including those of this scene.
+    points: [u32; 2],
+    /// Which of the two wins this scene's points.
+    scorer: usize,
+}
+
+impl StorylineNames<'_> {
+    fn value_of(&self, placeholder: &str) -> Option<String> {
+        if let Some(role) = placeholder.strip_suffix(".side") {
+            return self.side(self.index_of(role)?).map(str::to_owned);
+        }
+        match placeholder {
+            "thing" => self.thing.cloned(),
+            "score" => {
+                let [one, other] = self.points;
+                Some(format!(
+                    "{} {one}, {} {other}",
+                    self.side(0)?,
+                    self.side(1)?
+                ))
+            }
+            "here" | "to" => self.scene.value_of(placeholder),
+            role => Some(self.scene.cast.get(self.index_of(role)?)?.name.to_string()),
+        }
+    }
+
+    /// The position in the cast of a role, or of the one whom the score makes scorer, rival, winner or loser.
+    fn index_of(&self, role: &str) -> Option<usize> {
+        let winner = match self.points[0].cmp(&self.points[1]) {
+            Ordering::Greater => Some(0),
+            Ordering::Less => Some(1),
+            Ordering::Equal => None,
+        };
+        match role {
+            "scorer" => Some(self.scorer),
+            "rival" => Some(1 - self.scorer),
+            "winner" => winner,
+            "loser" => winner.map(|winner| 1 - winner),
+            role => self.scene.index_of(role),
+        }
+    }
+
+    fn side(&self, index: usize) -> Option<&str> {
+        let who = self.scene.cast.get(index)?;
+        Some(self.table.side_of(who).unwrap_or(who.name.as_str()))
+    }
+}

@@ -1,0 +1,87 @@
+//! Chooses one of the world's written incidents that fits the place and those who are there.
+
+use super::casting::{SceneNames, cast_roles, in_random_order, sentence_of};
+use super::deck::{DeckInHand, first_of_incident};
+use super::{Departure, Stop, incident_of};
+use crate::settings::travel::{Travel, can_play, happens_at};
+use parlor_model::dice::Roll;
+use parlor_model::{Character, Incident};
+use std::sync::Arc;
+
+/// Which lines may be told, from the most wanted to the least.
+const LINE_PREFERENCES: [fn(&DeckInHand, usize) -> bool; 3] = [
+    |deck, card| deck.owns(card) && deck.is_unused(card),
+    DeckInHand::is_unused,
+    |_, _| true,
+];
+
+impl Stop<'_> {
+    /// What happens as `departure` sets out. `None` if no incident of the world fits.
+    pub fn written_incident(&self, travel: &Travel, departure: &Departure) -> Option<Incident> {
+        if travel.incidents.is_empty() {
+            return None;
+        }
+        let mut roll = self.dice.roll("incident");
+        let mut deck = DeckInHand::of(travel, self.arrival);
+
+        let mut people: Vec<_> =
+            in_random_order(departure.go.iter().collect(), &mut roll).collect();
+        people.extend(in_random_order(departure.stay.iter().collect(), &mut roll));
+
+        let (card, text) = LINE_PREFERENCES.iter().find_map(|is_wanted| {
+            self.draw_incident(
+                travel,
+                departure,
+                &people,
+                &|card| is_wanted(&deck, card),
+                &mut roll,
+            )
+        })?;
+        deck.mark_used(card);
+        Some(Incident {
+            deck: deck.into_carried(),
+            ..incident_of(self.place, departure, Some(text))
+        })
+    }
+
+    /// Draws a table first and a line second, so that a character's few own lines are not lost among the many that
+    /// suit anybody. Returns the line's card and its sentence.
+    fn draw_incident(
+        &self,
+        travel: &Travel,
+        departure: &Departure,
+        people: &[&Arc<Character>],
+        is_wanted: &dyn Fn(usize) -> bool,
+        roll: &mut Roll,
+    ) -> Option<(usize, String)> {
+        let mut line_roll = self.dice.roll("line");
+        let tables = travel.incidents.iter().enumerate().collect();
+        in_random_order(tables, roll).find_map(|(index, table)| {
+            let mut roles = table.who.values();
+            if !happens_at(&table.at, self.place)
+                || !roles.any(|words| departure.go.iter().any(|who| can_play(who, words)))
+            {
+                return None;
+            }
+
+            let cast = cast_roles(&table.who, people, &|cast| has_traveller(cast, departure))?;
+            let names = SceneNames {
+                roles: &table.who,
+                cast: &cast,
+                here: self.place,
+                to: &departure.to,
+            };
+
+            let lines = (first_of_incident(travel, index)..).zip(&table.lines);
+            let wanted = lines.filter(|(card, _)| is_wanted(*card)).collect();
+            in_random_order(wanted, &mut line_roll).find_map(|(card, line)| {
+                Some((card, sentence_of(line, |name| names.value_of(name))?))
+            })
+        })
+    }
+}
+
+fn has_traveller(cast: &[&Arc<Character>], departure: &Departure) -> bool {
+    let mut travellers = departure.go.iter();
+    travellers.any(|traveller| cast.iter().any(|who| who.slug == traveller.slug))
+}
