@@ -7,6 +7,9 @@ export interface Site extends Point {
   slug: string;
 }
 
+/** For each place that is reached only by way of another, the slug of that other place. */
+export type Passages = ReadonlyMap<string, string>;
+
 export interface Road {
   a: string;
   b: string;
@@ -42,12 +45,19 @@ const ROADS_EACH = 2;
 const WILDS_PER_PLACE = 5;
 const PIXELS_PER_WILD = 16_000;
 
-export function mapOf(slugs: readonly string[], sheet: Size): Geography {
-  const sites = sitesOf(slugs, sheet);
-  const roads = roadsOf(sites);
+export function mapOf(slugs: readonly string[], sheet: Size, passages: Passages = new Map()): Geography {
+  const onMap = new Map([...passages].filter(([, passage]) => slugs.includes(passage)));
+  const sites = sitesOf(inWalkingOrder(slugs, onMap), sheet);
+  const roads = roadsOf(sites, onMap);
   const { columns, rows } = gridOf(slugs.length, sheet);
   const cell = { w: sheet.w / columns, h: sheet.h / rows };
   return { sites, cell, roads, coast: coastOf(slugs, sheet), wilds: wildsOf(sites, sheet) };
+}
+
+/** The places with each passage last among its neighbours, and directly followed by the places that lie behind it. */
+function inWalkingOrder(slugs: readonly string[], passages: Passages, after?: string): string[] {
+  const branches = slugs.filter((slug) => passages.get(slug) === after).map((slug) => [slug, ...inWalkingOrder(slugs, passages, slug)]);
+  return branches.sort((a, b) => a.length - b.length).flat();
 }
 
 function gridOf(count: number, { w, h }: Size): { columns: number; rows: number } {
@@ -55,7 +65,10 @@ function gridOf(count: number, { w, h }: Size): { columns: number; rows: number 
   return { columns, rows: Math.ceil(count / columns) };
 }
 
-/** Places in loose rows of about the same length: apart from each other, and none exactly in line with another. */
+/**
+ * Places in loose rows of about the same length: apart from each other, and none exactly in line with another. Every
+ * second row runs backwards, so that each place is next to the one before it.
+ */
 function sitesOf(slugs: readonly string[], { w, h }: Size): Site[] {
   const { rows } = gridOf(slugs.length, { w, h });
   const startOf = (row: number): number => Math.round((row * slugs.length) / rows);
@@ -65,21 +78,29 @@ function sitesOf(slugs: readonly string[], { w, h }: Size): Site[] {
     const row = Array.from({ length: rows }, (_, at) => at).findLast((at) => startOf(at) <= i) ?? 0;
     const inRow = startOf(row + 1) - startOf(row);
     const cell = { w: (w - 2 * margin) / inRow, h: h / rows };
+    const column = row % 2 === 0 ? i - startOf(row) : startOf(row + 1) - 1 - i;
     const jitter = (room: number): number => (dice() - 0.5) * room;
     return {
       slug,
-      x: margin + cell.w * (i - startOf(row) + 0.5) + jitter(Math.min(cell.w * 0.14, 110)),
+      x: margin + cell.w * (column + 0.5) + jitter(Math.min(cell.w * 0.14, 110)),
       y: cell.h * (row + 0.36) + jitter(cell.h * 0.12),
     };
   });
 }
 
-function roadsOf(sites: readonly Site[]): Road[] {
+/** A place behind a passage has a road to that passage. The others have roads to their nearest neighbours. */
+function roadsOf(all: readonly Site[], passages: Passages): Road[] {
   const roads = new Map<string, Road>();
   const build = (a: Site, b: Site): void => {
     const [first, second] = a.slug < b.slug ? [a, b] : [b, a];
     roads.set(`${first.slug}\n${second.slug}`, { a: first.slug, b: second.slug, via: bend(first, second) });
   };
+  for (const site of all) {
+    const passage = all.find(({ slug }) => slug === passages.get(site.slug));
+    if (passage) build(site, passage);
+  }
+
+  const sites = all.filter(({ slug }) => !passages.has(slug));
   for (const [at, a] of sites.entries()) {
     const nearest = (some: readonly Site[]): Site[] => some.filter((b) => b !== a).sort((b, c) => apart(a, b) - apart(a, c));
     // Add one road to an earlier place, so that every place is reachable from every other.

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { along, mapOf, routeOf } from './geography';
 import { landmarkOf } from './landmarks';
+import { msOfPace } from './pace';
 
 const SHEETS = [
   { w: 360, h: 760 },
@@ -32,6 +33,20 @@ describe.each(SHEETS)('a map of $w × $h', (sheet) => {
     }
   });
 
+  it('reaches a place behind a passage only through that passage', () => {
+    const passages = new Map([
+      ['place-1', 'place-4'],
+      ['place-2', 'place-1'],
+    ]);
+    const map = mapOf(slugs(7), sheet, passages);
+    expect(map.sites).toHaveLength(7);
+    for (const start of ['place-0', 'place-3', 'place-5', 'place-6']) {
+      const route = routeOf(map, start, 'place-2').map(({ slug }) => slug);
+      expect(route.slice(-3)).toEqual(['place-4', 'place-1', 'place-2']);
+    }
+    expect(map.roads.filter(({ a, b }) => passages.has(a) || passages.has(b))).toHaveLength(2);
+  });
+
   it('is always the same for the same places', () => {
     expect(mapOf(slugs(8), sheet)).toEqual(mapOf(slugs(8), sheet));
   });
@@ -53,6 +68,10 @@ it('a walk begins and ends at its places, by the same road there and back', () =
   const there = along(a, b, 0.3);
   const back = along(b, a, 0.7);
   expect(Math.hypot(there.x - back.x, there.y - back.y)).toBeLessThan(0.001);
+});
+
+it('a pace is read in each of its units', () => {
+  expect(['0', '300ms', '12s'].map(msOfPace)).toEqual([0, 300, 12_000]);
 });
 
 it('places look like what they are called, else like what is said of them', () => {

@@ -23,7 +23,7 @@ interface Told {
   move: Move;
 }
 
-const toldOf = (move: Move): Told => ({ id: move.id, text: `${move.scene} ${move.characters.join(' ')} ${move.to}`, move });
+const toldOf = (move: Move): Told => ({ id: move.id, text: move.scene, move });
 
 /** Somebody at a place, or outside its door. */
 export interface Guest {
@@ -35,7 +35,7 @@ export interface Guest {
 /** The most walks animated at once; any others arrive instantly. */
 const WALKS_MAX = 24;
 /** Scenes that are in the column on arrival. */
-const SCENES_AT_FIRST = 2;
+const SCENES_AT_FIRST = 4;
 /** The minimum interval between list updates. */
 const SHOW_EVERY_MS = 150;
 /** No event reports a place's backlog, or whether it is up. */
@@ -48,8 +48,8 @@ export class Travels {
   /** Who is at each place, by slug. */
   at = $state.raw<ReadonlyMap<string, readonly Guest[]>>(new Map());
   walks = $state.raw<readonly Walk[]>([]);
-  /** More happens than can be read: the next scene is always the latest. */
-  readonly reader = new Reader<Told>({ isOpen: () => false, threadsMax: 2 });
+  /** If more happens than can be read, scenes are skipped, and the parts of storylines last. */
+  readonly reader = new Reader<Told>({ isOpen: () => false, isSide: ({ move }) => !move.storyline, threadsMax: 3 });
   ready = $state(false);
   error = $state<string | null>(null);
 

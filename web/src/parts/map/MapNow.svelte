@@ -3,6 +3,7 @@
   import type { World } from '../../lib/api/client';
   import { describeError } from '../../lib/api/plain';
   import { events } from '../../lib/live/events.svelte';
+  import { msOfPace } from '../../lib/map/pace';
   import { beginRun } from '../../lib/map/places';
   import { Travels } from '../../lib/map/travels.svelte';
   import { theme } from '../../lib/theme.svelte';
@@ -51,7 +52,7 @@
 </script>
 
 <StageAndColumn stageHeight="clamp(17.5rem, 62svh - 14rem, 34rem)">
-  {#snippet stage()}<MapStage world={world.name} {travels} hasFaces={hasWaited || read !== null} told={read?.fromSlug ?? null} />{/snippet}
+  {#snippet stage()}<MapStage world={world.name} {travels} paceMs={msOfPace(world.pace)} hasFaces={hasWaited || read !== null} told={read?.fromSlug ?? null} />{/snippet}
   {#snippet column()}
     <Column {world} reader={travels.reader} {silence} bind:failure>
       {#snippet passage({ lines })}

@@ -7,8 +7,16 @@
   import PlaceMark from './PlaceMark.svelte';
   import Walk from './Walk.svelte';
 
-  /** `told`: the place whose scene is being read. */
-  let { world, travels, hasFaces, told }: { world: string; travels: Travels; hasFaces: boolean; told: string | null } = $props();
+  interface Props {
+    world: string;
+    travels: Travels;
+    hasFaces: boolean;
+    /** The place whose scene is being read. */
+    told: string | null;
+    /** How long a move is on its way. */
+    paceMs: number;
+  }
+  let { world, travels, hasFaces, told, paceMs }: Props = $props();
 
   /** The most places drawn; with more, the map would be nothing but names. */
   const PLACES_MAX = 40;
@@ -18,8 +26,11 @@
   let size = $state.raw<Size>({ w: 0, h: 0 });
 
   const places = $derived(travels.places.slice(0, PLACES_MAX));
+  // These are texts, so that the map is not drawn again whenever the same places are fetched.
   const slugs = $derived(places.map(({ slug }) => slug).join('\n'));
-  const geography = $derived(size.w > 0 && slugs !== '' ? mapOf(slugs.split('\n'), size) : null);
+  const vias = $derived(JSON.stringify(places.flatMap(({ slug, via }) => (via ? [[slug, via]] : []))));
+  const passages = $derived(new Map(JSON.parse(vias) as [string, string][]));
+  const geography = $derived(size.w > 0 && slugs !== '' ? mapOf(slugs.split('\n'), size, passages) : null);
   const sites = $derived(new Map(geography?.sites.map((site) => [site.slug, site])));
   // The space available to each place.
   const cell = $derived(geography?.cell ?? { w: 0, h: 0 });
@@ -44,7 +55,7 @@
     </ul>
     {#each travels.walks as walk (walk.id)}
       {@const goal = places.find(({ slug }) => slug === walk.to)?.place ?? walk.to}
-      <Walk {walk} {goal} route={routeOf(geography, walk.from, walk.to)} {side} onend={() => travels.ended(walk.id)} />
+      <Walk {walk} {goal} route={routeOf(geography, walk.from, walk.to)} {side} {paceMs} onend={() => travels.ended(walk.id)} />
     {/each}
   {/if}
   {#if travels.places.length > places.length}<p class="soft more">and {travels.places.length - places.length} more places</p>{/if}

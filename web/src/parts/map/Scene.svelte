@@ -19,6 +19,10 @@
     {#if move.by === 'script' && worlds.named(world)?.ownLife?.usesModel}<span class="soft scripted">Scripted</span>{/if}
     <time class="soft figure" datetime={move.at} title={fullTime(move.at)}>{timeOfDay(move.at)}</time>
   </div>
+  {#if move.storyline}
+    {@const { title, part, parts } = move.storyline}
+    <p class="storyline"><b>{title}</b> <span class="soft">· part {part} of {parts}</span></p>
+  {/if}
   <p class="speech what">{move.scene}</p>
   {#if move.from && move.characters.length > 0}
     <p class="soft leaves">
@@ -57,6 +61,12 @@
     font-size: var(--text-s);
     font-weight: 600;
     color: var(--brass);
+  }
+  .storyline {
+    padding-left: var(--s2);
+    border-left: 3px solid var(--brass);
+    font-size: var(--text-s);
+    line-height: 1.3;
   }
   .what {
     font-size: 1.125rem;

@@ -11,15 +11,20 @@
     route: readonly Site[];
     /** Side of a face, in pixels. */
     side: number;
+    /** How long the move is on its way. */
+    paceMs: number;
     onend: () => void;
   }
-  let { walk, goal, route, side, onend }: Props = $props();
+  let { walk, goal, route, side, paceMs, onend }: Props = $props();
 
   /** The most members of a party that are drawn. */
   const SHOWN_MAX = 5;
   const PIXELS_PER_MS = 0.19;
   const MS_MIN = 1_200;
   const MS_MAX = 3_600;
+  /** At a slow pace, a walk lasts until just before its move arrives, but no longer than this. */
+  const STROLL_MS_MAX = 20_000;
+  const STROLL_SHARE = 0.9;
   const STEPS_EACH = 10;
 
   /** Animates the element along the road, easing in and out. */
@@ -30,8 +35,9 @@
       const hop = step % 2 === 1 ? -2 : 0;
       return { transform: `translate(${x.toFixed(1)}px, ${(y + hop).toFixed(1)}px)` };
     });
+    const briskMs = Math.min(MS_MAX, Math.max(MS_MIN, far / PIXELS_PER_MS));
     const walking = element.animate(frames, {
-      duration: Math.min(MS_MAX, Math.max(MS_MIN, far / PIXELS_PER_MS)),
+      duration: Math.max(briskMs, Math.min(STROLL_MS_MAX, paceMs * STROLL_SHARE)),
       easing: 'cubic-bezier(.4,.05,.5,1)',
       fill: 'both',
     });
