@@ -113,8 +113,9 @@ impl Town {
             ("agreeableness = 0.35", "agreeableness = 0.0"),
             ("pull = 0.1", "pull = 0.0"),
             ("pull = 0.2", "pull = 0.0"),
-            ("conflict = 0.3 ", "conflict = 0.01 "),
+            ("conflict = 0.25 ", "conflict = 0.01 "),
             ("strikes = 3", "strikes = 1"),
+            ("grace_hours = 24", "grace_hours = 0"),
             ("difficulty = \"easy\"", "difficulty = \"normal\""),
             ("chance = 0.10", "chance = 1.0"),
             (
@@ -310,10 +311,11 @@ async fn a_person_sees_their_own_companions_and_nobody_elses() {
         store: "sqlite".to_owned(),
         _database: None,
     };
-    // Nobody runs away or finds anything rare by chance, and the others talk once a year. A seed can't ensure that,
+    // Nobody finds anything rare by chance, and the others talk once a year. A seed can't ensure that,
     // because the dice also depend on the account's id.
     let world = town.changed_world(&[
-        ("chance = 0.10", "chance = 0.0"),
+        // Those who arrive unhappy would leave at once, if they were not new.
+        ("chance = 0.10", "chance = 1.0"),
         ("chance = 0.05", "chance = 0.0"),
         (r#"["0 6 * * *", "0 18 * * *"]"#, r#"["0 0 1 1 *"]"#),
     ]);
@@ -348,6 +350,10 @@ async fn a_person_sees_their_own_companions_and_nobody_elses() {
     assert_eq!(marla.send(Method::POST, &read).await.json["unread"], 0);
     let moods = marla.get("/api/chatroom/moods").await;
     let first = &moods["companions"][0]["creatureId"];
+    assert_eq!(
+        &talk["participants"][0]["creatureId"], first,
+        "the chosen one opens"
+    );
     let first = first.as_str().unwrap();
     assert_eq!(moods["companions"].as_array().unwrap().len(), 8);
     let meditate = format!("/api/chatroom/meditate/{first}");

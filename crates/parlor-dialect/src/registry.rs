@@ -235,6 +235,20 @@ fn fallback_of(
     Ok(dialect.clone().or_else(last_resort))
 }
 
+/// What is likely a mistake in the world's dialects of kind `template`, one sentence each.
+pub fn template_warnings(world: &World) -> Vec<String> {
+    let mut warnings = Vec::new();
+    for (name, spec) in &world.dialects {
+        if spec.kind == DialectKind::Template
+            && let Ok(templates) = scripted::templates(spec)
+        {
+            let found = templates.warnings(world).into_iter();
+            warnings.extend(found.map(|warning| format!("dialect '{name}': {warning}")));
+        }
+    }
+    warnings
+}
+
 /// The world's dialects that can phrase lines whose content is already decided: those of kind `template`, and those
 /// that fall back to one.
 pub fn phrasing(world: &World) -> Result<BTreeMap<String, Arc<dyn Phrasing>>, BuildError> {

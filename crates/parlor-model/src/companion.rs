@@ -40,6 +40,16 @@ impl Mood {
             _ => Self::Happy,
         }
     }
+
+    /// The mood `steps` rungs lower, capped at unhappy.
+    #[must_use]
+    pub fn down(self, steps: u32) -> Self {
+        match (self, steps) {
+            (mood, 0) => mood,
+            (Self::Happy, 1) => Self::Neutral,
+            _ => Self::Unhappy,
+        }
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -136,6 +146,8 @@ pub struct Companion {
     pub team_slot: Option<u8>,
     /// Counts changes to this row; a writer passes the version that it read.
     pub version: i64,
+    /// When it moved in, or was last won back.
+    pub added_at: DateTime<Utc>,
 }
 
 /// A companion to be given to somebody.
@@ -183,6 +195,10 @@ impl Tie {
 /// Maximum number of conversations that companions remember.
 pub const PAST_CONVERSATIONS_MAX: usize = 16;
 
+/// The topic and day of a stored record that lists the templates of the conversation before it. Earlier releases read
+/// it as a conversation on a day that never comes.
+const SAID_MARKER: [u8; 6] = [0xff; 6];
+
 /// A conversation that companions of one person remember.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PastConversation {
@@ -192,6 +208,8 @@ pub struct PastConversation {
     pub day: u16,
     /// Who took part, by their numbers.
     pub who: Vec<u8>,
+    /// The numbers of the templates that were said, so that they are not said again soon.
+    pub said: Vec<u16>,
 }
 
 impl PastConversation {
@@ -205,7 +223,8 @@ impl PastConversation {
         u16::try_from(at.timestamp() / 86_400).unwrap_or(0)
     }
 
-    /// Encodes conversations for the store: topic, day, number of participants, then the participants.
+    /// Encodes conversations for the store: topic, day, number of participants, then the participants. A second
+    /// record of the same shape has what was said.
     pub fn to_bytes(conversations: &[Self]) -> Vec<u8> {
         let mut bytes = Vec::new();
         for conversation in conversations {
@@ -214,22 +233,35 @@ impl PastConversation {
             bytes.extend(conversation.day.to_be_bytes());
             bytes.extend(u8::try_from(who.len()));
             bytes.extend(who);
+
+            let said = &conversation.said[..conversation.said.len().min(usize::from(u8::MAX / 2))];
+            if !said.is_empty() {
+                bytes.extend(SAID_MARKER);
+                bytes.extend(u8::try_from(2 * said.len()));
+                bytes.extend(said.iter().flat_map(|number| number.to_be_bytes()));
+            }
         }
         bytes
     }
 
     /// Decodes the output of [`PastConversation::to_bytes`], ignoring an incomplete last record.
     pub fn from_bytes(mut bytes: &[u8]) -> Vec<Self> {
-        let mut conversations = Vec::new();
-        while let Some(([a, b, c, d, e, f, count], rest)) = bytes.split_first_chunk::<7>() {
-            let Some((who, rest)) = rest.split_at_checked((*count).into()) else {
+        let mut conversations: Vec<Self> = Vec::new();
+        while let Some((&[a, b, c, d, e, f, count], rest)) = bytes.split_first_chunk::<7>() {
+            let Some((body, rest)) = rest.split_at_checked(count.into()) else {
                 break;
             };
-            conversations.push(Self {
-                topic: u32::from_be_bytes([*a, *b, *c, *d]),
-                day: u16::from_be_bytes([*e, *f]),
-                who: who.to_vec(),
-            });
+            if [a, b, c, d, e, f] != SAID_MARKER {
+                conversations.push(Self {
+                    topic: u32::from_be_bytes([a, b, c, d]),
+                    day: u16::from_be_bytes([e, f]),
+                    who: body.to_vec(),
+                    said: Vec::new(),
+                });
+            } else if let Some(last) = conversations.last_mut() {
+                let pairs = body.as_chunks().0.iter();
+                last.said = pairs.map(|pair| u16::from_be_bytes(*pair)).collect();
+            }
             bytes = rest;
         }
         conversations
@@ -272,6 +304,20 @@ impl Household {
         })
     }
 
+    /// The index of the companion that came first of the latest arrivals, if it has not talked yet. For a new owner,
+    /// that is the one that they chose.
+    pub fn debutant(&self) -> Option<usize> {
+        let latest = self.companions.iter().map(|one| one.added_at).max()?;
+        let index = self
+            .companions
+            .iter()
+            .position(|one| one.added_at == latest)?;
+        let number = self.companions[index].number;
+        let mut past = self.past_conversations.iter();
+        past.all(|conversation| !conversation.who.contains(&number))
+            .then_some(index)
+    }
+
     /// The remembered conversations after adding `conversation`.
     pub fn remember(&self, conversation: PastConversation) -> Vec<PastConversation> {
         let old = (self.past_conversations.len() + 1).saturating_sub(PAST_CONVERSATIONS_MAX);
@@ -289,6 +335,7 @@ mod tests {
             topic: PastConversation::topic_number(topic),
             day,
             who: who.to_vec(),
+            said: Vec::new(),
         }
     }
 
@@ -323,12 +370,18 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn past_conversations_round_trip_through_bytes(conversations in proptest::collection::vec((0u32.., 0u16.., proptest::collection::vec(0u8.., 0..6)), 0..20), cut: u8) {
-            let conversations: Vec<_> = conversations.into_iter().map(|(topic, day, who)| PastConversation { topic, day, who }).collect();
+        fn past_conversations_round_trip_through_bytes(conversations in proptest::collection::vec((0u32.., 0..u16::MAX, proptest::collection::vec(0u8.., 0..6), proptest::collection::vec(0u16.., 0..20)), 0..20), cut: u8) {
+            let conversations: Vec<_> = conversations.into_iter().map(|(topic, day, who, said)| PastConversation { topic, day, who, said }).collect();
             let bytes = PastConversation::to_bytes(&conversations);
             proptest::prop_assert_eq!(PastConversation::from_bytes(&bytes), conversations.clone());
             let part = &bytes[..bytes.len() - bytes.len().min(cut.into())];
-            proptest::prop_assert!(conversations.starts_with(&PastConversation::from_bytes(part)));
+            let mut read = PastConversation::from_bytes(part);
+            if let Some(last) = read.pop() {
+                let whole = &conversations[read.len()];
+                let wordless = PastConversation { said: Vec::new(), ..whole.clone() };
+                proptest::prop_assert!(last == *whole || last == wordless);
+            }
+            proptest::prop_assert!(conversations.starts_with(&read));
         }
     }
 

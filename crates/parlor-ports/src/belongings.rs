@@ -8,8 +8,6 @@ use async_trait::async_trait;
 use chrono::{DateTime, Utc};
 use parlor_macros::delegable;
 use parlor_model::{AccountId, Slug};
-use std::collections::BTreeMap;
-use uuid::Uuid;
 
 /// A world in which a person has companions.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -17,8 +15,6 @@ pub struct Home {
     pub world: Slug,
     /// When they got the first companion.
     pub since: DateTime<Utc>,
-    /// When each companion came, or came back, by its id.
-    pub arrivals: BTreeMap<Uuid, DateTime<Utc>>,
 }
 
 /// An attempt to win a runaway back, as stored for repeated requests.

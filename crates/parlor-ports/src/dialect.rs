@@ -235,6 +235,10 @@ pub struct PhraseRequest<'a> {
     pub act: SpeechAct,
     /// Its tone: happy or unhappy about the topic.
     pub tone: Mood,
+    /// How the speaker feels, whatever they think of the topic.
+    pub mood: Mood,
+    /// The slug of the speaker's character.
+    pub character: &'a str,
     pub topic: &'a str,
     pub me: &'a str,
     pub other: &'a str,
@@ -244,8 +248,8 @@ pub struct PhraseRequest<'a> {
 
 /// Phrases lines that are already decided. It is pure, and fast enough for a million lines in seconds.
 pub trait Phrasing: Send + Sync {
-    /// Puts a line into words, and also returns the number of the saying it used. Avoids those in `used` if another
-    /// one fits.
+    /// Puts a line into words, and also returns the number of the saying it used. Avoids those in `used`, which has
+    /// the oldest first, if another one fits.
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String);
 
     /// Each saying, by number, with everyday words in its placeholders; used to score its sentiment.

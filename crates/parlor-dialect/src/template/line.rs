@@ -77,6 +77,22 @@ impl LineTemplate {
         })
     }
 
+    /// The text that comes directly before each `[topic]`.
+    pub(super) fn texts_before_topic(&self) -> impl Iterator<Item = &str> {
+        self.0.windows(2).filter_map(|pair| match pair {
+            [
+                TemplatePiece::Text(text),
+                TemplatePiece::Variable(Variable::Topic),
+            ] => Some(&**text),
+            _ => None,
+        })
+    }
+
+    /// The line about a topic, with everyday words in its other placeholders.
+    pub(super) fn about(&self, topic: &str) -> String {
+        self.fill(&VariableValues::given(topic, "you", "me", None))
+    }
+
     /// The text with its placeholders filled in.
     pub(super) fn fill(&self, words: &VariableValues<'_>) -> String {
         let mut text = String::with_capacity(96);
@@ -163,7 +179,7 @@ impl<'a> VariableValues<'a> {
         like: Option<&'a str>,
     ) -> Self {
         Self {
-            topic: in_a_sentence(topic),
+            topic: in_a_sentence(topic).map(quoted_if_headline),
             other: Some(Cow::Borrowed(other)),
             me,
             like: like.and_then(in_a_sentence),
@@ -181,6 +197,19 @@ impl<'a> VariableValues<'a> {
             Variable::Quote => self.gossip.as_ref().map(|(_, text)| &**text),
         }
     }
+}
+
+/// Puts a headline in quotation marks, so that it can stand where a noun would. A headline has several words, and the
+/// first has a capital or a digit.
+fn quoted_if_headline(topic: Cow<'_, str>) -> Cow<'_, str> {
+    let Some((first, _)) = topic.split_once(' ') else {
+        return topic;
+    };
+    let is_quoted = topic.starts_with(['"', '“']) && topic.ends_with(['"', '”']);
+    if is_quoted || !first.chars().any(|c| c.is_uppercase() || c.is_numeric()) {
+        return topic;
+    }
+    Cow::Owned(format!("“{topic}”"))
 }
 
 /// Strips trailing punctuation. `None` if nothing is left.

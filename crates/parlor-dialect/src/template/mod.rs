@@ -14,21 +14,27 @@
 //! ```
 //!
 //! Stances: `agree`, `disagree`, `neutral`, `question`, `opening`, `closing`; for conversations that
-//! are decided whole ([`Phrasebook`]) also `answer`, `friend`, `rival` and `missing`, and the mood is
+//! are decided whole ([`Phrasebook`]) also `answer`, `friend`, `rival`, `again` and `missing`, and the mood is
 //! then the side: happy for the topic, unhappy about it. Moods: `happy`,
 //! `neutral`, `unhappy`, and `any` for lines that suit each; a stance may also be a plain list, which
 //! is `any`. Variables: `[topic]`, `[other]` (who is spoken to), `[me]`, `[like]` (something that the
 //! speaker likes); `[[` is a bracket. Where a file has them, `person` answers a person, and `gossip` passes on
 //! `[quote]`, which `[who]` said.
 //!
+//! A table such as `"agree@ada"` has a speaker's own lines, which come before the shared ones. A key such as
+//! `"against when unhappy"` names the side and the speaker's mood separately, in both kinds of conversation.
+//!
 //! # Adding a dialect like it
 //! What this one shows: `sheet` reads a form that people write, with every mistake named by its
 //! place; `stance` is the whole rule, a pure function of the prompt; this file puts them together.
 
+mod condition;
 mod line;
+mod names;
 mod phrasebook;
 mod sheet;
 mod stance;
+mod warnings;
 
 pub use phrasebook::Phrasebook;
 pub use sheet::{InvalidTemplates, looks_like_templates};
@@ -36,7 +42,7 @@ pub use sheet::{InvalidTemplates, looks_like_templates};
 use async_trait::async_trait;
 use line::{LineTemplate, VariableValues};
 use parlor_model::dice::Roll;
-use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
+use parlor_model::{Prompt, Purpose, World};
 use parlor_ports::dialect::{Dialect, Utterance};
 use parlor_ports::error::PortResult;
 use sheet::TemplateSheet;
@@ -85,55 +91,69 @@ impl Templates {
             Purpose::Reply if prompt.chat.is_some() => Some(Stance::Person),
             _ => None,
         };
-        let special = special.filter(|stance| !self.sheet.all_of(*stance).is_empty());
+        let own = self.sheet.own.get(prompt.speaker.slug.as_str());
+        let special = special.filter(|stance| {
+            self.sheet.shared.has(*stance) || own.is_some_and(|own| own.has(*stance))
+        });
         let stance = special.unwrap_or_else(|| stance::of(prompt, feeling, &mut roll));
-        let lines = self.lines(stance, stance::tone(prompt));
+
+        let occasion = stance::occasion(prompt, stance, feeling);
+        let own = own.map_or_else(Vec::new, |own| own.suitable(stance, occasion));
+        let shared = if own.is_empty() {
+            self.sheet.shared.closest(stance, occasion)
+        } else {
+            self.sheet.shared.suitable(stance, occasion)
+        };
+
         let words = VariableValues::of(prompt, &mut roll);
-        pick_line(&lines, &words, prompt, &mut roll)
+        let order = in_order(&own, &shared, &mut roll);
+        let lines = order.map(|number| &self.sheet.lines[number as usize]);
+        pick_line(&lines, &words, prompt)
     }
 
-    /// The best-matching lines: those of the stance and mood, else of the stance, else of a noncommittal stance,
-    /// else all.
-    fn lines(&self, stance: Stance, mood: Mood) -> Vec<&LineTemplate> {
-        let [neutral, opening] = [SpeechAct::Neutral, SpeechAct::Opening].map(Stance::Act);
-        for stance in [stance, neutral, opening] {
-            for mood in [mood, Mood::Neutral] {
-                let lines = self.sheet.lines(stance, mood);
-                if !lines.is_empty() {
-                    return lines;
-                }
-            }
-            let all = self.sheet.all_of(stance);
-            if !all.is_empty() {
-                return all;
-            }
-        }
-        self.sheet.all()
+    /// What is likely a mistake in the file, given the world that uses it. Each warning is one sentence.
+    pub fn warnings(&self, world: &World) -> Vec<String> {
+        warnings::of(&self.sheet, world)
     }
 }
 
-/// Picks a line, scanning from a random start: the first that has all its values and was not just said, else any
-/// that was not just said, else the first.
-fn pick_line(
-    lines: &[&LineTemplate],
+/// The order in which lines are tried: the speaker's own and then the shared ones, each from a random start.
+fn in_order<'a>(
+    own: &'a [u32],
+    shared: &'a [u32],
+    roll: &mut Roll,
+) -> impl Iterator<Item = u32> + Clone + use<'a> {
+    let [own, shared] = [own, shared].map(|numbers| {
+        let start = if numbers.is_empty() {
+            0
+        } else {
+            roll.below(numbers.len())
+        };
+        numbers[start..].iter().chain(&numbers[..start])
+    });
+    own.chain(shared).copied()
+}
+
+/// Picks the first line that has all its values and was not just said, else any that was not just said, else the
+/// first.
+fn pick_line<'a>(
+    lines: &(impl Iterator<Item = &'a LineTemplate> + Clone),
     words: &VariableValues<'_>,
     prompt: &Prompt,
-    roll: &mut Roll,
 ) -> String {
-    let start = roll.below(lines.len());
-    let order = || lines[start..].iter().chain(&lines[..start]);
-    let is_new = |text: &String| {
-        let mine = |from: &str| from == prompt.speaker.name;
-        let mut memory = prompt.memory.iter();
-        !memory.any(|line| mine(&line.from) && line.text == *text)
-    };
-    let whole = order().filter(|line| line.is_whole(words));
+    let whole = lines.clone().filter(|line| line.is_whole(words));
     whole
-        .chain(order())
+        .chain(lines.clone())
         .map(|line| line.fill(words))
-        .find(is_new)
-        .or_else(|| order().next().map(|line| line.fill(words)))
+        .find(|text| !was_just_said(text, prompt))
+        .or_else(|| lines.clone().next().map(|line| line.fill(words)))
         .unwrap_or_else(|| SILENCE.to_owned())
+}
+
+fn was_just_said(text: &str, prompt: &Prompt) -> bool {
+    let speaker: &str = &prompt.speaker.name;
+    let mut memory = prompt.memory.iter();
+    memory.any(|line| line.from.as_str() == speaker && line.text == text)
 }
 
 #[async_trait]

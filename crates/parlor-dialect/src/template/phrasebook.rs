@@ -1,75 +1,109 @@
 //! Templates for conversations that are planned as a whole, optimized for generating many lines.
 
+use super::condition::LineOccasion;
 use super::line::{LineTemplate, VariableValues};
+use super::sheet::Repertoire;
 use super::stance::{STANCES, Stance};
-use super::{SILENCE, Templates};
-use parlor_model::{Mood as Tone, Roll, SpeechAct};
+use super::{SILENCE, Templates, in_order};
+use parlor_model::{Mood, Roll, SpeechAct};
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
+use std::collections::HashMap;
 
-/// The tones, in the order of the groups.
-const TONES: [Tone; 3] = Tone::ALL;
+/// The numbers of the lines for each stance, tone and mood, at the position that [`position`] gives.
+type TemplateIndex = Vec<Vec<u32>>;
 
 /// Templates indexed so that a line can be found without searching.
 #[derive(Debug, Clone)]
 pub struct Phrasebook {
     lines: Vec<LineTemplate>,
-    /// The matching lines for each stance and tone. Never empty.
-    groups: Vec<Vec<u32>>,
+    /// Each speaker's own lines, by slug.
+    own: HashMap<String, TemplateIndex>,
+    /// The shared lines for a speaker who has used up their own.
+    suitable: TemplateIndex,
+    /// The shared lines for a speaker who has none of their own. No entry is empty.
+    closest: TemplateIndex,
 }
 
 impl Phrasebook {
     pub fn new(templates: &Templates) -> Self {
-        let all = templates.sheet.all();
-        let number = |line: &LineTemplate| {
-            let place = all.iter().position(|other| std::ptr::eq(*other, line));
-            u32::try_from(place.unwrap_or(0)).unwrap_or(0)
-        };
-        let mut groups = Vec::with_capacity(STANCES.len() * TONES.len());
-        for (_, stance) in STANCES {
-            for tone in TONES {
-                let lines = templates.lines(instead(templates, stance), tone);
-                groups.push(lines.into_iter().map(number).collect());
-            }
-        }
+        let shared = &templates.sheet.shared;
+        let own = templates.sheet.own.iter().map(|(slug, own)| {
+            let lines =
+                index(|stance, occasion| own.suitable(instead(&[own, shared], stance), occasion));
+            (slug.clone(), lines)
+        });
         Self {
-            groups,
-            lines: all.into_iter().cloned().collect(),
+            lines: templates.sheet.lines.clone(),
+            own: own.collect(),
+            suitable: index(|stance, occasion| {
+                shared.suitable(instead(&[shared], stance), occasion)
+            }),
+            closest: index(|stance, occasion| shared.closest(instead(&[shared], stance), occasion)),
         }
     }
 }
 
 impl Phrasing for Phrasebook {
     fn samples(&self) -> Vec<String> {
-        let words = VariableValues::given("this", "you", "me", None);
-        self.lines.iter().map(|line| line.fill(&words)).collect()
+        self.lines.iter().map(|line| line.about("this")).collect()
     }
 
-    /// Scans the matching lines from a random start, and picks the first that has all its values and is not in
-    /// `used`, else the first.
+    /// Of the lines that have all their values, picks the first that is not in `used`, or else the one that was used
+    /// longest ago.
     fn say(&self, phrase: &PhraseRequest<'_>, used: &[u32], roll: &mut Roll) -> (u32, String) {
-        let stance = STANCES
-            .iter()
-            .position(|(_, s)| *s == Stance::Act(phrase.act));
-        let tone = TONES.iter().position(|tone| *tone == phrase.tone);
-        let group = stance.unwrap_or(0) * TONES.len() + tone.unwrap_or(0);
-        let lines: &[u32] = self.groups.get(group).map_or(&[], Vec::as_slice);
+        let at = position(phrase);
+        let own = self.own.get(phrase.character);
+        let own: &[u32] = own.map_or(&[], |index| &index[at]);
+        let shared = if own.is_empty() {
+            &self.closest[at]
+        } else {
+            &self.suitable[at]
+        };
+
         let words = VariableValues::given(phrase.topic, phrase.other, phrase.me, phrase.like);
-        let start = roll.below(lines.len());
-        let mut order = lines[start..].iter().chain(&lines[..start]).copied();
-        let line = |number: u32| self.lines.get(number as usize);
-        let is_whole = |number| line(number).is_some_and(|line| line.is_whole(&words));
-        let fitting = order
+        let mut order = in_order(own, shared, roll);
+        let whole = order
             .clone()
-            .find(|number| !used.contains(number) && is_whole(*number));
-        let number = fitting.or_else(|| order.next()).unwrap_or(0);
-        let text = line(number).map_or_else(|| SILENCE.to_owned(), |line| line.fill(&words));
-        (number, text)
+            .filter(|number| self.lines[*number as usize].is_whole(&words));
+        let number = whole
+            .clone()
+            .find(|number| !used.contains(number))
+            .or_else(|| whole.min_by_key(|number| used.iter().rposition(|said| said == number)))
+            .or_else(|| order.next());
+        match number {
+            Some(number) => (number, self.lines[number as usize].fill(&words)),
+            None => (0, SILENCE.to_owned()),
+        }
     }
 }
 
-/// The stance to use, falling back to a similar one if the file has no lines for `stance`.
-fn instead(templates: &Templates, stance: Stance) -> Stance {
-    let has = |stance| !templates.sheet.all_of(stance).is_empty();
+fn index(lines: impl Fn(Stance, LineOccasion) -> Vec<u32>) -> TemplateIndex {
+    let mut index = Vec::new();
+    for (_, stance) in STANCES {
+        for tone in Mood::ALL {
+            let side = tone;
+            index.extend(Mood::ALL.map(|mood| lines(stance, LineOccasion { tone, side, mood })));
+        }
+    }
+    index
+}
+
+/// Where a [`TemplateIndex`] has the lines for a phrase.
+fn position(phrase: &PhraseRequest<'_>) -> usize {
+    let stance = STANCES
+        .iter()
+        .position(|(_, stance)| *stance == Stance::Act(phrase.act));
+    let [tone, mood] = [phrase.tone, phrase.mood].map(|wanted| {
+        Mood::ALL
+            .iter()
+            .position(|mood| *mood == wanted)
+            .unwrap_or(0)
+    });
+    (stance.unwrap_or(0) * Mood::ALL.len() + tone) * Mood::ALL.len() + mood
+}
+
+/// The stance to use, falling back to a similar one if none of the repertoires has lines for `stance`.
+fn instead(repertoires: &[&Repertoire], stance: Stance) -> Stance {
     let others: &[SpeechAct] = match stance {
         Stance::Act(SpeechAct::Answer | SpeechAct::Friend) => &[SpeechAct::Agree],
         Stance::Act(SpeechAct::Rival) => &[SpeechAct::Disagree],
@@ -78,7 +112,8 @@ fn instead(templates: &Templates, stance: Stance) -> Stance {
         _ => &[],
     };
     let mut all = std::iter::once(stance).chain(others.iter().copied().map(Stance::Act));
-    all.find(|stance| has(*stance)).unwrap_or(stance)
+    all.find(|stance| repertoires.iter().any(|lines| lines.has(*stance)))
+        .unwrap_or(stance)
 }
 
 #[cfg(test)]
@@ -96,7 +131,9 @@ mod tests {
     fn phrase(act: SpeechAct) -> PhraseRequest<'static> {
         PhraseRequest {
             act,
-            tone: Tone::Happy,
+            tone: Mood::Happy,
+            mood: Mood::Neutral,
+            character: "pip",
             topic: "tea at four",
             me: "Pip",
             other: "Tock",
@@ -114,6 +151,73 @@ mod tests {
         said.sort();
         // There is nothing that Pip likes, so the third line has not all its words.
         assert_eq!(said, ["Tea at four, yes!", "With you, Tock."]);
+    }
+
+    const VOICES: &str = r#"
+        agree = ["Shared."]
+        ["agree@pip"]
+        "for unless unhappy" = ["Hooray!"]
+        "for when unhappy" = ["Cheep."]
+        against = ["Boo!"]
+        ["agree@tock, quill"]
+        any = ["Correct."]
+    "#;
+
+    /// The lines that come when the same phrase is asked for several times.
+    fn in_a_row(phrase: &PhraseRequest<'_>, count: usize) -> Vec<String> {
+        let book = Phrasebook::new(&Templates::parse(VOICES).unwrap());
+        let mut roll = Dice::new(1, Uuid::nil()).roll("x");
+        let mut used = Vec::new();
+        let mut texts = Vec::new();
+        for _ in 0..count {
+            let (number, text) = book.say(phrase, &used, &mut roll);
+            used.push(number);
+            texts.push(text);
+        }
+        texts
+    }
+
+    #[test]
+    fn own_lines_come_first_then_shared_ones_then_the_oldest() {
+        let said = in_a_row(&phrase(SpeechAct::Agree), 4);
+        assert_eq!(said, ["Hooray!", "Shared.", "Hooray!", "Shared."]);
+    }
+
+    #[test]
+    fn a_line_depends_on_speaker_side_and_mood() {
+        for (character, tone, mood, expected) in [
+            ("pip", Mood::Happy, Mood::Happy, "Hooray!"),
+            ("pip", Mood::Happy, Mood::Unhappy, "Cheep."),
+            ("pip", Mood::Unhappy, Mood::Happy, "Boo!"),
+            ("pip", Mood::Neutral, Mood::Happy, "Shared."),
+            ("quill", Mood::Happy, Mood::Unhappy, "Correct."),
+            ("lull", Mood::Happy, Mood::Happy, "Shared."),
+        ] {
+            let phrase = PhraseRequest {
+                tone,
+                mood,
+                character,
+                ..phrase(SpeechAct::Agree)
+            };
+            assert_eq!(in_a_row(&phrase, 1), [expected]);
+        }
+    }
+
+    #[test]
+    fn a_headline_is_quoted_and_a_noun_phrase_is_not() {
+        let line = LineTemplate::parse("I like [topic].").unwrap();
+        for (topic, expected) in [
+            (
+                "Council opens a bridge!",
+                "I like “Council opens a bridge”.",
+            ),
+            ("10 ways to nap", "I like “10 ways to nap”."),
+            ("“Quoted already”", "I like “Quoted already”."),
+            ("a law against Mondays", "I like a law against Mondays."),
+            ("Easter", "I like Easter."),
+        ] {
+            assert_eq!(line.about(topic), expected);
+        }
     }
 
     #[test]

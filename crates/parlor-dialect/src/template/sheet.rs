@@ -1,10 +1,14 @@
 //! Parses a template file, reporting every mistake with its location.
 
+use super::condition::{LineCondition, LineOccasion};
 use super::line::LineTemplate;
-use super::stance::{MOODS, STANCES, Stance};
-use parlor_model::Mood;
+use super::names::look_up;
+use super::stance::{STANCES, Stance};
 use parlor_model::text::shorten;
+use parlor_model::{Mood, Slug, SpeechAct};
 use serde_json::Value;
+use std::collections::{BTreeSet, HashMap};
+use std::ops::Range;
 
 /// Maximum number of mistakes reported at once.
 const FAULTS_MAX: usize = 50;
@@ -21,36 +25,66 @@ impl From<String> for InvalidTemplates {
     }
 }
 
-/// Lines by stance and mood.
+/// All lines of a file, and who may say them when. A line's number is its index in `lines`.
 #[derive(Debug, Clone, Default)]
 pub(super) struct TemplateSheet {
-    groups: Vec<TemplateGroup>,
+    pub(super) lines: Vec<LineTemplate>,
+    /// The lines that anybody may say. There is at least one.
+    pub(super) shared: Repertoire,
+    /// The lines that belong to speakers, by slug.
+    pub(super) own: HashMap<String, Repertoire>,
 }
+
+/// The lines of one speaker, or the shared ones.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Repertoire(Vec<TemplateGroup>);
 
 #[derive(Debug, Clone)]
 struct TemplateGroup {
     stance: Stance,
-    /// `None` matches every mood.
-    mood: Option<Mood>,
-    lines: Vec<LineTemplate>,
+    condition: LineCondition,
+    /// Never empty.
+    numbers: Range<u32>,
 }
 
-impl TemplateSheet {
-    /// The lines of a stance for a mood, including those for any mood.
-    pub(super) fn lines(&self, stance: Stance, mood: Mood) -> Vec<&LineTemplate> {
-        let of = self.groups.iter().filter(|group| group.stance == stance);
-        let of = of.filter(|group| group.mood.is_none_or(|its| its == mood));
-        of.flat_map(|group| &group.lines).collect()
+impl Repertoire {
+    pub(super) fn has(&self, stance: Stance) -> bool {
+        self.0.iter().any(|group| group.stance == stance)
     }
 
-    /// The lines of a stance, whatever the mood.
-    pub(super) fn all_of(&self, stance: Stance) -> Vec<&LineTemplate> {
-        let of = self.groups.iter().filter(|group| group.stance == stance);
-        of.flat_map(|group| &group.lines).collect()
+    /// The lines of a stance that suit the occasion.
+    pub(super) fn suitable(&self, stance: Stance, occasion: LineOccasion) -> Vec<u32> {
+        self.select(|group| group.stance == stance && group.condition.suits(occasion))
     }
 
-    pub(super) fn all(&self) -> Vec<&LineTemplate> {
-        self.groups.iter().flat_map(|group| &group.lines).collect()
+    /// The suitable lines, or else the closest ones: those of another tone, then those of a noncommittal stance, and
+    /// finally all.
+    pub(super) fn closest(&self, stance: Stance, occasion: LineOccasion) -> Vec<u32> {
+        let [neutral, opening] = [SpeechAct::Neutral, SpeechAct::Opening].map(Stance::Act);
+        let mut stances = [stance, neutral, opening].into_iter();
+        let Some(stance) = stances.find(|stance| self.has(*stance)) else {
+            return self.select(|_| true);
+        };
+
+        let mut lines = self.suitable(stance, occasion);
+        if lines.is_empty() {
+            let tone = Mood::Neutral;
+            lines = self.suitable(stance, LineOccasion { tone, ..occasion });
+        }
+        if lines.is_empty() {
+            lines = self.select(|group| {
+                group.stance == stance && group.condition.suits_mood(occasion.mood)
+            });
+        }
+        if lines.is_empty() {
+            lines = self.select(|group| group.stance == stance);
+        }
+        lines
+    }
+
+    fn select(&self, is_wanted: impl Fn(&TemplateGroup) -> bool) -> Vec<u32> {
+        let groups = self.0.iter().filter(|group| is_wanted(group));
+        groups.flat_map(|group| group.numbers.clone()).collect()
     }
 }
 
@@ -71,8 +105,8 @@ pub fn looks_like_templates(text: &str) -> bool {
     let Some(tables) = value.as_ref().and_then(Value::as_object) else {
         return false;
     };
-    let is_stance = |name: &&String| STANCES.iter().any(|(known, _)| known == name);
-    tables.keys().filter(is_stance).count() * 2 > tables.len()
+    let stances = tables.keys().filter(|name| TableName::parse(name).is_ok());
+    stances.count() * 2 > tables.len()
 }
 
 /// Formats a TOML error as one line, with its line number.
@@ -90,13 +124,14 @@ pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplate
     };
     let mut reader = SheetReader::default();
     for (name, table) in tables {
-        match look_up("stance", name, &STANCES) {
-            Ok(stance) => reader.stance(name, stance, table),
+        match TableName::parse(name) {
+            Ok(parsed) => reader.table(name, &parsed, table),
             Err(fault) => reader.faults.push(fault),
         }
     }
-    if reader.faults.is_empty() && reader.count == 0 {
-        let fault = "there are no lines: list some under agree, disagree and neutral";
+    if reader.faults.is_empty() && reader.sheet.shared.0.is_empty() {
+        let fault =
+            "there are no lines that anybody may say: list some under agree, disagree and neutral";
         reader.faults.push(fault.to_owned());
     }
     reader.faults.truncate(FAULTS_MAX);
@@ -110,32 +145,62 @@ pub(super) fn from_value(value: &Value) -> Result<TemplateSheet, InvalidTemplate
 #[derive(Default)]
 struct SheetReader {
     sheet: TemplateSheet,
+    /// The lines so far. A line of several speakers counts once for each.
     count: usize,
     faults: Vec<String>,
 }
 
+/// The name of a table: `agree`, `agree@ada` or `agree@ada,bo`.
+struct TableName<'a> {
+    stance: Stance,
+    speakers: BTreeSet<&'a str>,
+}
+
+impl<'a> TableName<'a> {
+    fn parse(name: &'a str) -> Result<Self, String> {
+        let (stance, speakers) = match name.split_once('@') {
+            Some((stance, slugs)) => (stance, slugs.split(',').map(str::trim).collect()),
+            None => (name, BTreeSet::new()),
+        };
+        let stance = look_up("stance", stance, &STANCES)?;
+        if speakers.iter().any(|slug| Slug::new(*slug).is_err()) {
+            let name = shorten(name, 40);
+            return Err(format!(
+                "'{name}' must have characters' slugs after the @, as in 'agree@ada' or 'agree@ada,bo'"
+            ));
+        }
+        Ok(Self { stance, speakers })
+    }
+}
+
 impl SheetReader {
-    fn stance(&mut self, name: &str, stance: Stance, table: &Value) {
-        let Some(moods) = table.as_object() else {
-            self.group(name, stance, None, table);
+    fn table(&mut self, place: &str, name: &TableName<'_>, table: &Value) {
+        let Some(groups) = table.as_object() else {
+            self.group(place, name, LineCondition::ANY, table);
             return;
         };
-        for (key, lines) in moods {
-            match look_up("mood", key, &MOODS) {
-                Ok(mood) => self.group(&format!("{name}.{key}"), stance, mood, lines),
-                Err(fault) => self.faults.push(format!("{name}: {fault}")),
+        for (key, lines) in groups {
+            match LineCondition::parse(key) {
+                Ok(condition) => self.group(&format!("{place}.{key}"), name, condition, lines),
+                Err(fault) => self.faults.push(format!("{place}: {fault}")),
             }
         }
     }
 
-    fn group(&mut self, place: &str, stance: Stance, mood: Option<Mood>, value: &Value) {
+    fn group(
+        &mut self,
+        place: &str,
+        name: &TableName<'_>,
+        condition: LineCondition,
+        value: &Value,
+    ) {
         let list = match value {
             Value::Array(list) => list.as_slice(),
             single => std::slice::from_ref(single),
         };
-        let mut lines = Vec::with_capacity(list.len().min(LINES_MAX));
+        let first = self.next_number();
         for (number, line) in (1..).zip(list) {
-            self.count += 1;
+            self.count += name.speakers.len().max(1);
             let parsed = match line.as_str() {
                 Some(_) if self.count > LINES_MAX => {
                     Err(format!("there are more than {LINES_MAX} lines"))
@@ -144,32 +209,32 @@ impl SheetReader {
                 None => Err("a line must be text in quotes".to_owned()),
             };
             match parsed {
-                Ok(line) => lines.push(line),
+                Ok(line) => self.sheet.lines.push(line),
                 Err(fault) if self.faults.len() < FAULTS_MAX => {
                     self.faults.push(format!("{place}, line {number}: {fault}"));
                 }
                 Err(_) => return,
             }
         }
-        self.sheet.groups.push(TemplateGroup {
-            stance,
-            mood,
-            lines,
-        });
-    }
-}
 
-/// The value that `table` has for `name`, or a sentence that suggests another name.
-fn look_up<T: Copy>(what: &str, name: &str, table: &[(&str, T)]) -> Result<T, String> {
-    if let Some((_, value)) = table.iter().find(|(known, _)| *known == name) {
-        return Ok(*value);
+        let group = TemplateGroup {
+            stance: name.stance,
+            condition,
+            numbers: first..self.next_number(),
+        };
+        if group.numbers.is_empty() {
+            return;
+        }
+        for slug in &name.speakers {
+            let own = self.sheet.own.entry((*slug).to_owned()).or_default();
+            own.0.push(group.clone());
+        }
+        if name.speakers.is_empty() {
+            self.sheet.shared.0.push(group);
+        }
     }
-    let known: Vec<&str> = table.iter().map(|(known, _)| *known).collect();
-    let is_near = |known: &&&str| strsim::damerau_levenshtein(known, name) <= 2;
-    let help = match known.iter().find(is_near) {
-        Some(near) => format!("is it '{near}'?"),
-        None => format!("there are {}", known.join(", ")),
-    };
-    let name = shorten(name, 40);
-    Err(format!("there is no {what} '{name}' ({help})"))
+
+    fn next_number(&self) -> u32 {
+        u32::try_from(self.sheet.lines.len()).expect("there are at most LINES_MAX lines")
+    }
 }

@@ -1,5 +1,6 @@
 //! A speaker's opinion of the topic, which determines the lines they use.
 
+use super::condition::LineOccasion;
 use parlor_model::dice::Roll;
 use parlor_model::{Mood, Prompt, Purpose, SpeechAct};
 
@@ -41,16 +42,28 @@ pub(super) const STANCES: [(&str, Stance); 13] = [
     ("person", Stance::Person),
 ];
 
-/// The moods' names in a file. `any` matches every mood.
-pub(super) const MOODS: [(&str, Option<Mood>); 4] = [
-    ("happy", Some(Mood::Happy)),
-    ("neutral", Some(Mood::Neutral)),
-    ("unhappy", Some(Mood::Unhappy)),
-    ("any", None),
-];
+/// The circumstances of a line of this stance in a live conversation. `feeling` is as for [`of`].
+pub(super) fn occasion(prompt: &Prompt, stance: Stance, feeling: Option<f64>) -> LineOccasion {
+    let side = match stance {
+        Stance::Act(SpeechAct::Agree) => Mood::Happy,
+        Stance::Act(SpeechAct::Disagree) => Mood::Unhappy,
+        Stance::Act(SpeechAct::Neutral) => Mood::Neutral,
+        _ => match opinion(prompt, feeling) {
+            firm if firm >= FIRM_OPINION => Mood::Happy,
+            firm if firm <= -FIRM_OPINION => Mood::Unhappy,
+            _ => Mood::Neutral,
+        },
+    };
+    let mood = mood(prompt);
+    LineOccasion {
+        tone: mood,
+        side,
+        mood,
+    }
+}
 
-/// The tone for the speaker's mood, or neutral if the mood is unknown.
-pub(super) fn tone(prompt: &Prompt) -> Mood {
+/// The speaker's mood, or neutral if it is unknown.
+fn mood(prompt: &Prompt) -> Mood {
     match prompt.mood {
         Some(mood) if mood >= STRONG_MOOD => Mood::Happy,
         Some(mood) if mood <= -STRONG_MOOD => Mood::Unhappy,

@@ -162,6 +162,26 @@ fn templates_have_the_same_structure_in_json_and_in_a_world_file() {
 }
 
 #[test]
+fn a_speaker_says_its_own_lines_in_a_live_conversation() {
+    let text = r#"
+        opening = "Shared."
+        "opening@ross" = "Not Joey's."
+        ["opening@joey"]
+        "any unless unhappy" = "Hello!"
+        "any when unhappy" = "Leave me."
+    "#;
+    for (mood, expected) in [(0.9, "Hello!"), (-0.9, "Leave me.")] {
+        let prompt = Prompt {
+            purpose: Purpose::Open,
+            mood: Some(mood),
+            ..with_traits(&[], &[])
+        };
+        let lines: Vec<String> = said(&templates(text), &prompt).into_keys().collect();
+        assert_eq!(lines, [expected]);
+    }
+}
+
+#[test]
 fn every_template_error_is_reported_with_its_location() {
     let faults = |text: &str| {
         let InvalidTemplates(faults) = Templates::parse(text).unwrap_err();
@@ -185,6 +205,14 @@ fn every_template_error_is_reported_with_its_location() {
         "{}",
         faults("a = 1\nneutral = [")
     );
+    for (text, part) in [
+        ("\"agree@ada\" = \"x\"", "no lines that anybody may say"),
+        ("\"agree@\" = \"x\"", "slugs after the @"),
+        ("[agree]\n\"for if sad\" = \"x\"", "'for when happy'"),
+        ("[agree]\n\"for when hapy\" = \"x\"", "is it 'happy'?"),
+    ] {
+        assert!(faults(text).contains(part), "{}", faults(text));
+    }
     assert!(faults("").contains("there are no lines"));
     assert!(faults("{\"agree\": 5").contains("invalid templates"));
 }

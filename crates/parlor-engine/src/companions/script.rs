@@ -77,11 +77,21 @@ impl ConversationScript<'_> {
                 return cue(to, act, own);
             }
             // A question needs room for its answer before the closing line.
-            if at + 2 < self.order.len() && self.asks(speaker, roll) {
+            if at + 2 < self.order.len()
+                && !has_explained(next, earlier)
+                && self.asks(speaker, roll)
+            {
                 return cue(next, SpeechAct::Question, own);
             }
         }
-        cue(to, self.reaction(speaker, to), own)
+
+        let reaction = self.reaction(speaker, to);
+        let act = if follows_well(reaction, earlier) {
+            reaction
+        } else {
+            SpeechAct::Answer
+        };
+        cue(to, act, own)
     }
 
     /// How a speaker reacts to another participant's opinion.
@@ -110,6 +120,25 @@ impl ConversationScript<'_> {
     fn asks(&self, speaker: usize, roll: &mut Roll) -> bool {
         let (quiet, more) = ASKS;
         roll.chance(quiet + more * self.voices[speaker].extraversion)
+    }
+}
+
+/// True if the participant has stated their own view, so that asking for it would sound as if nobody had listened.
+fn has_explained(speaker: usize, earlier: &[Cue]) -> bool {
+    let mut own = earlier.iter().filter(|cue| cue.speaker == speaker);
+    own.any(|cue| matches!(cue.act, SpeechAct::Opening | SpeechAct::Answer))
+}
+
+/// False if the last line has no opinion to react to, or the conversation would only go on saying yes or no. The
+/// speaker then gives their own view instead.
+fn follows_well(reaction: SpeechAct, earlier: &[Cue]) -> bool {
+    let mut acts = earlier.iter().rev().map(|cue| cue.act);
+    match acts.next() {
+        Some(SpeechAct::Missing | SpeechAct::Friend | SpeechAct::Rival | SpeechAct::Again) => false,
+        Some(SpeechAct::Disagree) if reaction == SpeechAct::Disagree => {
+            acts.next() != Some(reaction)
+        }
+        last => last != Some(reaction),
     }
 }
 

@@ -26,7 +26,7 @@ pub struct HouseholdTurn {
     pub runaways: Vec<usize>,
     /// All bonds between the companions, if any has changed.
     pub ties: Option<Vec<Tie>>,
-    /// Their recent topics including this one, if the world remembers them and there was a conversation.
+    /// Their recent topics including this one, if there was a conversation. Its words are not known yet.
     pub past_conversations: Option<Vec<PastConversation>>,
 }
 
@@ -149,11 +149,11 @@ impl Generator {
                 after[participant.companion].unhappy_count = feeling.unhappy_count;
             }
             ties = self.ties_after(household, conversation);
-            past_conversations = self.past_conversations_after(household, conversation, now);
+            past_conversations = Some(past_conversations_after(household, conversation, now));
         }
 
         self.meditate(&mut after, now);
-        let runaways = self.runaways(&after, &free, dice);
+        let runaways = self.runaways(companions, &after, &free, dice, now);
         after.retain(|one| *one != before(one.companion) && !runaways.contains(&one.companion));
         HouseholdTurn {
             conversation: conversation.map(|(conversation, _)| conversation),
@@ -185,14 +185,22 @@ impl Generator {
         }
     }
 
-    fn runaways(&self, after: &[CompanionUpdate], free: &[usize], dice: Dice) -> Vec<usize> {
+    fn runaways(
+        &self,
+        companions: &[Companion],
+        after: &[CompanionUpdate],
+        free: &[usize],
+        dice: Dice,
+        now: DateTime<Utc>,
+    ) -> Vec<usize> {
         let Some(runaway) = &self.rules.runaway else {
             return Vec::new();
         };
         let mut roll = dice.roll("runaway");
         let runs = |index: &usize| {
             let changed = &after[*index];
-            runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
+            now - companions[*index].added_at >= runaway.grace()
+                && runaway.runs(changed.mood, changed.unhappy_count, &mut roll)
         };
         free.iter().copied().filter(runs).collect()
     }
@@ -206,7 +214,7 @@ impl Generator {
         now: DateTime<Utc>,
     ) -> Result<(PlannedConversation, Vec<ParticipantMood>), Skip> {
         let companions = &household.companions;
-        let indexes = self.draw_participants(companions.len(), free, dice)?;
+        let indexes = self.draw_participants(household, free, dice)?;
         let size = indexes.len();
         let taking_part: Vec<&Companion> = indexes.iter().map(|at| &companions[*at]).collect();
         let subject = self.subject(agenda, household, &taking_part, dice, now)?;
@@ -272,23 +280,32 @@ impl Generator {
         Ok((conversation, feelings))
     }
 
-    /// Draws the participants from the `free` companions, and returns their indexes in the household.
+    /// Draws the participants from the `free` companions, and returns their indexes in the household. A debutant
+    /// is always among them, and opens.
     fn draw_participants(
         &self,
-        household_size: usize,
+        household: &Household,
         free: &[usize],
         dice: Dice,
     ) -> Result<Vec<usize>, Skip> {
         let mut roll = dice.roll("group");
         let Some(size) = self.rules.group.size(free.len(), &mut roll) else {
-            return Err(if household_size < 2 {
+            return Err(if household.companions.len() < 2 {
                 Skip::TooFewCompanions
             } else {
                 Skip::Meditating
             });
         };
         let drawn = Group::draw(free.len(), size, &mut roll);
-        Ok(drawn.into_iter().map(|at| free[at]).collect())
+        let mut drawn: Vec<usize> = drawn.into_iter().map(|at| free[at]).collect();
+
+        if let Some(debutant) = household.debutant().filter(|one| free.contains(one)) {
+            match drawn.iter().position(|one| *one == debutant) {
+                Some(at) => drawn.swap(0, at),
+                None => drawn[0] = debutant,
+            }
+        }
+        Ok(drawn)
     }
 
     fn subject<'a>(
@@ -412,22 +429,21 @@ impl Generator {
         }
         (ties != household.ties).then_some(ties)
     }
+}
 
-    fn past_conversations_after(
-        &self,
-        household: &Household,
-        conversation: &PlannedConversation,
-        now: DateTime<Utc>,
-    ) -> Option<Vec<PastConversation>> {
-        self.rules.friendship.as_ref()?;
-        let people = conversation.participants.iter();
-        let number = |p: &Participant| household.companions[p.companion].number;
-        Some(household.remember(PastConversation {
-            topic: PastConversation::topic_number(&conversation.topic),
-            day: PastConversation::day_of(now),
-            who: people.map(number).collect(),
-        }))
-    }
+fn past_conversations_after(
+    household: &Household,
+    conversation: &PlannedConversation,
+    now: DateTime<Utc>,
+) -> Vec<PastConversation> {
+    let people = conversation.participants.iter();
+    let numbers = people.map(|one| household.companions[one.companion].number);
+    household.remember(PastConversation {
+        topic: PastConversation::topic_number(&conversation.topic),
+        day: PastConversation::day_of(now),
+        who: numbers.collect(),
+        said: Vec::new(),
+    })
 }
 
 struct ConversationSubject<'a> {

@@ -6,8 +6,8 @@
 //! - It went well: everyone moves up `rise` rungs, so nobody stays unhappy. Those who are then happy have their
 //!   strikes forgiven (`forgive`).
 //! - Conflict: anyone who was already unhappy gets a strike. Each of the others on the smaller side (on both sides
-//!   in a tie) becomes unhappy with a probability from `hurt_min` for the calm to `hurt_max` for the anxious (by
-//!   neuroticism). If the dice spare them all and nobody got a strike, the most anxious of them becomes unhappy.
+//!   in a tie) moves down `fall` rungs with a probability from `hurt_min` for the calm to `hurt_max` for the anxious (by
+//!   neuroticism). If the dice spare them all and nobody got a strike, the most anxious of them moves down.
 //!   Those on the larger side, or on neither, keep their mood.
 
 use super::MechanicSettings;
@@ -27,9 +27,12 @@ pub struct Moods {
     /// By how many steps a conversation without a conflict improves each participant's mood (unhappy, neutral, happy).
     #[schemars(range(min = 1, max = 2))]
     pub rise: u32,
+    /// By how many steps a conflict worsens the mood of a companion that it hurts (happy, neutral, unhappy).
+    #[schemars(range(min = 1, max = 2))]
+    pub fall: u32,
     /// Whether a companion that is happy after a conversation without a conflict loses all its strikes.
     pub forgive: bool,
-    /// The chance that a companion on the minority side of a conflict becomes unhappy, if its neuroticism is 0.
+    /// The chance that a companion on the minority side of a conflict is hurt, if its neuroticism is 0.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub hurt_min: f64,
     /// The same chance if its neuroticism is 1.
@@ -42,6 +45,7 @@ impl Default for Moods {
         Self {
             conflict: 0.3,
             rise: 1,
+            fall: 1,
             forgive: true,
             hurt_min: 0.4,
             hurt_max: 0.9,
@@ -101,7 +105,7 @@ impl Moods {
                 feeling.unhappy_count = feeling.unhappy_count.saturating_add(1);
                 is_anyone_hurt = true;
             } else if loses(feeling.side) && roll.chance(self.hurts(feeling.neuroticism)) {
-                feeling.mood = Mood::Unhappy;
+                feeling.mood = feeling.mood.down(self.fall);
                 is_anyone_hurt = true;
             }
         }
@@ -112,7 +116,7 @@ impl Moods {
         let spared = feelings.iter_mut().filter(|feeling| loses(feeling.side));
         let anxious = spared.max_by(|a, b| a.neuroticism.total_cmp(&b.neuroticism));
         if let Some(feeling) = anxious {
-            feeling.mood = Mood::Unhappy;
+            feeling.mood = feeling.mood.down(self.fall);
         }
     }
 
@@ -172,22 +176,28 @@ mod tests {
     }
 
     #[test]
-    fn a_conflict_makes_somebody_unhappy() {
+    fn a_conflict_moves_the_smaller_side_down_by_its_fall() {
         let gentle = Moods {
             hurt_min: 0.0,
             hurt_max: 0.0,
             ..Moods::default()
         };
-        for moods in [Moods::default(), gentle] {
+        let steep = Moods { fall: 2, ..gentle };
+        for (moods, before, after) in [
+            (Moods::default(), Mood::Happy, Mood::Neutral),
+            (gentle, Mood::Happy, Mood::Neutral),
+            (gentle, Mood::Neutral, Mood::Unhappy),
+            (steep, Mood::Happy, Mood::Unhappy),
+        ] {
             let mut roll = roll(2);
             for _ in 0..1_000 {
                 let mut all = vec![
                     feeling(Side::For, Mood::Happy, 0),
                     feeling(Side::For, Mood::Happy, 0),
-                    feeling(Side::Against, Mood::Happy, 0),
+                    feeling(Side::Against, before, 0),
                 ];
                 assert!(moods.settle(&mut all, &mut roll));
-                assert_eq!(all[2].mood, Mood::Unhappy);
+                assert_eq!(all[2].mood, after);
                 assert_eq!((all[0].mood, all[1].mood), (Mood::Happy, Mood::Happy));
                 assert!(all.iter().all(|f| f.unhappy_count == 0));
             }
@@ -220,7 +230,7 @@ mod tests {
                 feeling(Side::Against, Mood::Happy, 0),
             ];
             moods.settle(&mut all, &mut roll);
-            hurt += u32::from(all[2].mood == Mood::Unhappy);
+            hurt += u32::from(all[2].mood == Mood::Neutral);
         }
         // 0.4 + 0.5 * 0.5 = 0.65; standard deviation 151.
         assert!((64_300..=65_700).contains(&hurt), "{hurt}");

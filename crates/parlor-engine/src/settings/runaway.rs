@@ -1,8 +1,9 @@
 //! **Runaway** (`[mechanics.runaway]`): an unhappy companion with `strikes` strikes may run away after each run,
 //! with probability `chance`. A runaway can be won back for coins. That is easy at first and gets harder with every
-//! failure: normal, then hard.
+//! failure: normal, then hard. No companion leaves within `grace_hours` of moving in, so that its owner can help first.
 
 use super::MechanicSettings;
+use chrono::TimeDelta;
 use parlor_model::{Difficulty, Mood, Roll};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,6 +19,9 @@ pub struct Runaway {
     /// The chance that such a companion runs away, in each run.
     #[schemars(range(min = 0.0, max = 1.0))]
     pub chance: f64,
+    /// For how many hours after it moved in, or was won back, a companion stays whatever its mood.
+    #[schemars(range(min = 0, max = 720))]
+    pub grace_hours: u32,
     /// How hard it is at first to win a runaway back: "easy", "normal" or "hard".
     pub difficulty: Difficulty,
     /// The chance that an attempt to win a runaway back succeeds.
@@ -81,6 +85,7 @@ impl Default for Runaway {
         Self {
             strikes: 3,
             chance: 0.10,
+            grace_hours: 24,
             difficulty: Difficulty::Easy,
             odds: Odds::default(),
             price: Price::default(),
@@ -93,6 +98,11 @@ impl MechanicSettings for Runaway {
 }
 
 impl Runaway {
+    /// How long a companion stays after it moved in, whatever its mood.
+    pub fn grace(&self) -> TimeDelta {
+        TimeDelta::hours(i64::from(self.grace_hours))
+    }
+
     /// Draws whether a companion in this state runs away now.
     pub fn runs(&self, mood: Mood, unhappy_count: u32, roll: &mut Roll) -> bool {
         mood == Mood::Unhappy && unhappy_count >= self.strikes && roll.chance(self.chance)

@@ -8,6 +8,7 @@ use parlor_model::world::check::{Vocabulary, load};
 use parlor_model::{
     AccountId, Activity, Companion, Dice, Household, Mood, Slug, SpeechAct, Tie, World,
 };
+use std::collections::BTreeSet;
 use uuid::Uuid;
 
 const CAST: &str = r#"
@@ -61,6 +62,7 @@ fn companion(character: &str, number: u8, mood: Mood, unhappy_count: u32) -> Com
         busy_until: None,
         team_slot: None,
         version: 0,
+        added_at: now() - TimeDelta::days(30),
     }
 }
 
@@ -206,6 +208,40 @@ fn conflicts_add_strikes_until_companions_run_away() {
 }
 
 #[test]
+fn nobody_runs_away_within_a_day_of_moving_in() {
+    let setting = Setting::new("[mechanics.runaway]\nchance = 1.0");
+    // A run may have begun before they moved in.
+    for (minutes, may_leave) in [(-1, false), (0, false), (1_439, false), (1_440, true)] {
+        let mut household = adas_and_bos(Mood::Unhappy, 3);
+        for companion in &mut household.companions {
+            companion.added_at = now() - TimeDelta::minutes(minutes);
+        }
+        for event in 0..50 {
+            let runaways = setting.turn(&household, event).runaways;
+            assert_eq!(!runaways.is_empty(), may_leave, "{minutes}");
+        }
+    }
+}
+
+#[test]
+fn the_first_of_the_latest_arrivals_opens_its_first_conversation() {
+    let setting = Setting::new("");
+    // One companion was left when the owner chose again.
+    let mut household = adas_and_bos(Mood::Neutral, 0);
+    household.companions[0].added_at -= TimeDelta::days(1);
+    let openers = |household: &Household| -> BTreeSet<usize> {
+        let turns = (0..200).map(|event| setting.turn(household, event));
+        turns
+            .map(|turn| turn.conversation.unwrap().participants[0].companion)
+            .collect()
+    };
+    assert_eq!(openers(&household), [1].into());
+
+    household.past_conversations = setting.turn(&household, 0).past_conversations.unwrap();
+    assert_eq!(openers(&household).len(), 8);
+}
+
+#[test]
 fn lines_react_to_what_was_said() {
     let setting = Setting::new("");
     let household = adas_and_bos(Mood::Neutral, 0);
@@ -218,6 +254,7 @@ fn lines_react_to_what_was_said() {
             let before = two[0];
             let cue = two[1];
             assert_ne!(before.speaker, cue.speaker);
+            assert_ne!((before.act, cue.act), (SpeechAct::Agree, SpeechAct::Agree));
             if cue.act != SpeechAct::Question {
                 assert_eq!(cue.to, before.speaker);
             }
@@ -382,7 +419,6 @@ fn companions_mention_an_earlier_conversation_only_if_it_happened() {
     );
     let forgetful = Setting::new("");
     let turn = forgetful.turn(&household, 1);
-    assert_eq!(turn.past_conversations, None);
     let cues = turn.conversation.unwrap().cues;
     assert!(cues.iter().all(|cue| cue.act != SpeechAct::Again));
 }

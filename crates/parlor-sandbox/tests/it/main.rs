@@ -16,3 +16,4 @@ mod runs;
 mod slow;
 mod storylines;
 mod topics;
+mod voices;

@@ -10,7 +10,7 @@ use std::str::FromStr;
 macro_rules! companion_columns {
     () => {
         "c.id, c.character, c.name, c.number, c.mood, c.unhappy_count, c.activity, c.busy_until, \
-         c.team_slot, c.version"
+         c.team_slot, c.version, c.added_at"
     };
 }
 pub(super) use companion_columns;
@@ -30,6 +30,7 @@ pub(super) fn companion(row: &PgRow, at: usize) -> Result<Companion, Error> {
             .map(small)
             .transpose()?,
         version: row.try_get(at + 9)?,
+        added_at: row.try_get(at + 10)?,
     })
 }
 

@@ -2,19 +2,17 @@
 
 use crate::database::Database;
 use crate::decode_fields;
-use crate::parameter::WorldKey;
 use crate::query::query;
 use crate::statement::statements;
 use async_trait::async_trait;
-use chrono::{DateTime, Utc};
 use parlor_model::AccountId;
 use parlor_ports::PortResult;
 use parlor_ports::accounts::Payment;
 use parlor_ports::belongings::{Home, KeptAttempt, PersonExportStore};
 use parlor_ports::page::{Cursor, Page};
-use uuid::Uuid;
 
 decode_fields! {
+    Home: world, since;
     KeptAttempt: key, made, at;
 }
 
@@ -23,7 +21,6 @@ statements! {
     HOMES = "SELECT world, made_at FROM households WHERE owner = $1 ORDER BY world"
         => sqlite: "SELECT w.name, h.made_at FROM worlds w
         CROSS JOIN households h ON h.world = w.id AND h.owner = $1 ORDER BY w.name";
-    ARRIVALS = "SELECT id, added_at FROM companions WHERE world = $1 AND owner = $2";
     ATTEMPTS = "SELECT key, made, made_at FROM recovery_attempts
         WHERE owner = $1 AND made_at <= $2 ORDER BY made_at DESC, key LIMIT $4 OFFSET $3";
     PAYMENTS = "SELECT key, coins, made_at FROM payments
@@ -33,18 +30,11 @@ statements! {
 #[async_trait]
 impl PersonExportStore for dyn Database {
     async fn homes(&self, owner: AccountId) -> PortResult<Vec<Home>> {
-        const DOING: &str = "list the worlds of somebody's companions";
-        let mut homes = Vec::new();
-        for (world, since) in self.rows(DOING, query!(HOMES, owner)).await? {
-            let list = query!(ARRIVALS, WorldKey(&world), owner);
-            let arrivals: Vec<(Uuid, DateTime<Utc>)> = self.rows(DOING, list).await?;
-            homes.push(Home {
-                world,
-                since,
-                arrivals: arrivals.into_iter().collect(),
-            });
-        }
-        Ok(homes)
+        self.rows(
+            "list the worlds of somebody's companions",
+            query!(HOMES, owner),
+        )
+        .await
     }
 
     async fn attempts(

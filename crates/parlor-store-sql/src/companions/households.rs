@@ -14,11 +14,10 @@ use parlor_ports::PortResult;
 use parlor_ports::companions::{NewCompanion, companion_id};
 use uuid::Uuid;
 
-pub(super) const COMPANION: &str =
-    "id, character, name, number, mood, unhappy_count, activity, busy_until, team_slot, version";
+pub(super) const COMPANION: &str = "id, character, name, number, mood, unhappy_count, activity, busy_until, team_slot, version, added_at";
 
 decode_fields! {
-    Companion: id, character, name, number, mood, unhappy_count, activity, busy_until, team_slot, version;
+    Companion: id, character, name, number, mood, unhappy_count, activity, busy_until, team_slot, version, added_at;
 }
 
 statements! {

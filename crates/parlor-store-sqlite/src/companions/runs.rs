@@ -58,7 +58,7 @@ const LEASE: &str = "INSERT INTO leases (name, holder, held_until) VALUES (?1, ?
 
 /// The columns of a companion; the table is `c`.
 pub(super) const COMPANION: &str = "c.id, c.character, c.name, c.number, c.mood, c.unhappy_count, \
-     c.activity, c.busy_until, c.team_slot, c.version";
+     c.activity, c.busy_until, c.team_slot, c.version, c.added_at";
 
 /// Households between two owners, with their companions, in order.
 pub(crate) fn households_query() -> String {

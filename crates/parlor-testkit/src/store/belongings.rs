@@ -22,8 +22,12 @@ pub async fn what_somebody_has_is_listed(store: Arc<dyn Store>) {
     let household = household.expect("there");
     assert_eq!(homes.len(), 1);
     assert_eq!((&homes[0].world, homes[0].since), (&world(), then(0)));
-    let came = household.companions.iter().map(|one| (one.id, then(0)));
-    assert_eq!(homes[0].arrivals, came.collect());
+    assert!(
+        household
+            .companions
+            .iter()
+            .all(|one| one.added_at == then(0))
+    );
 
     let mut keys = Vec::new();
     let mut after = None;

@@ -87,6 +87,7 @@ fn about_tea() -> PastConversation {
         topic: PastConversation::topic_number("tea"),
         day: 20_000,
         who: vec![0, 1],
+        said: vec![3, 700],
     }
 }
 
@@ -753,6 +754,7 @@ pub async fn companions_are_given_and_meditate(store: Arc<dyn Store>) {
     assert_eq!(numbers, [0, 1, 3], "2 is the runaway's");
     let newcomer = &given.companions[2];
     assert_eq!((newcomer.mood, newcomer.unhappy_count), (Mood::Unhappy, 3));
+    assert_eq!(newcomer.added_at, at(1));
     assert!(given.companions.iter().all(|c| c.id != id));
     let nobody = store
         .give_companions(&world(), owner(77), &[new], at(1))

@@ -27,7 +27,8 @@ const FIRM: f64 = 0.1;
 
 const SETTING: &str = "You write what small companions of one person say among themselves while that \
     person is away. You get drafts of their lines: who says it to whom, and what is meant. Write every line \
-    anew, in the voice of who says it and as an answer to what was said before, and keep what is meant. One \
+    anew, in the voice of who says it and as an answer to what was said before, and keep what is meant. Let \
+    each speaker's mood show: one who feels unhappy is subdued, even about something that they like. One \
     or two short sentences a line, no name before it, no stage directions.";
 
 impl Producer {

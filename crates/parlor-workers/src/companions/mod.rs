@@ -190,7 +190,7 @@ impl Producer {
             if let Some(place) = companions.position(|one| Some(one.id) == self.runaway) {
                 turn.send_away(place);
             }
-            self.result(run, household, dice, &turn, &mut tally)
+            self.result(run, household, dice, turn, &mut tally)
         });
         BatchResult {
             number: batch.number,
@@ -204,7 +204,7 @@ impl Producer {
         run: &GenerationRun,
         household: &Household,
         dice: Dice,
-        turn: &HouseholdTurn,
+        mut turn: HouseholdTurn,
         tally: &mut RunTotals,
     ) -> HouseholdResult {
         let companions = &household.companions;
@@ -230,7 +230,7 @@ impl Producer {
         if let Err(reason) = &turn.conversation {
             skip(tally, *reason);
         }
-        let conversation = self.write_conversation(household, dice, turn);
+        let conversation = self.write_conversation(household, dice, &mut turn);
         if let Some(conversation) = &conversation {
             tally.conversations += 1;
             tally.messages += conversation.lines.len() as u64;
@@ -243,20 +243,28 @@ impl Producer {
             owner: household.owner,
             changes: turn.changes.iter().map(change).collect(),
             runaways: turn.runaways.iter().map(runaway).collect(),
-            ties: turn.ties.clone(),
-            past_conversations: turn.past_conversations.clone(),
-            notices: notices(run, household, dice, turn),
+            notices: notices(run, household, dice, &turn),
+            ties: turn.ties,
+            past_conversations: turn.past_conversations,
             conversation,
         }
     }
 
+    /// Puts the turn's conversation into words, and adds them to what the companions remember.
     fn write_conversation(
         &self,
         household: &Household,
         dice: Dice,
-        turn: &HouseholdTurn,
+        turn: &mut HouseholdTurn,
     ) -> Option<BulkConversation> {
         let conversation = turn.conversation.as_ref().ok()?;
+        let (lines, said) = self
+            .wording
+            .lines(&self.generator, household, conversation, dice);
+        if let Some([.., latest]) = turn.past_conversations.as_deref_mut() {
+            latest.said = said;
+        }
+
         let participants = conversation.participants.iter().map(|participant| {
             let companion = &household.companions[participant.companion];
             ConversationParticipant {
@@ -282,9 +290,7 @@ impl Producer {
                 conflict: conversation.conflict,
                 coins: conversation.coins,
             },
-            lines: self
-                .wording
-                .lines(&self.generator, household, conversation, dice),
+            lines,
             participants: participants.collect(),
         })
     }

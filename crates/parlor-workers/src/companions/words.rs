@@ -2,7 +2,7 @@
 
 use parlor_engine::companions::{Generator, PlannedConversation};
 use parlor_engine::sentiment;
-use parlor_model::{Dice, Household, Slug, World};
+use parlor_model::{Dice, Household, Slug, SpeechAct, World};
 use parlor_ports::companions::BulkLine;
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use std::collections::{BTreeMap, HashMap};
@@ -47,44 +47,62 @@ impl Wording {
         Ok(Self { phrasings, of })
     }
 
-    /// The lines of a conversation. No template is repeated while unused ones remain.
+    /// The lines of a conversation, and the numbers of their templates. A template of this conversation or of a
+    /// remembered one is not repeated while others remain.
     pub(super) fn lines(
         &self,
         generator: &Generator,
         household: &Household,
         conversation: &PlannedConversation,
         dice: Dice,
-    ) -> Vec<BulkLine> {
+    ) -> (Vec<BulkLine>, Vec<u16>) {
         let mut roll = dice.roll("words");
-        let mut used: Vec<Vec<u32>> = vec![Vec::new(); self.phrasings.len()];
-        let companion =
-            |index: usize| &household.companions[conversation.participants[index].companion];
-        let line = |cue: &parlor_model::Cue| {
-            let me = companion(cue.speaker);
-            let other = companion(cue.to);
+        // The numbers of different dialects are not kept apart. At worst, a fresh line is passed over.
+        let past = household.past_conversations.iter();
+        let mut used: Vec<u32> = past
+            .flat_map(|past| &past.said)
+            .map(|number| u32::from(*number))
+            .collect();
+        let remembered = used.len();
+
+        let mut lines = Vec::with_capacity(conversation.cues.len());
+        for cue in &conversation.cues {
+            let participant = &conversation.participants[cue.speaker];
+            let me = &household.companions[participant.companion];
+            let other = &household.companions[conversation.participants[cue.to].companion];
             let likes = generator.character(me).map(|character| &character.likes);
             let phrase = PhraseRequest {
                 act: cue.act,
                 tone: cue.tone,
+                mood: match cue.act {
+                    SpeechAct::Closing => participant.after,
+                    _ => participant.before,
+                },
+                character: me.character.as_str(),
                 topic: &conversation.topic,
                 me: &me.name,
                 other: &other.name,
                 like: likes.and_then(|likes| roll.pick(likes)).map(String::as_str),
             };
 
-            // A companion whose character has left the cast speaks like the cast's first member.
-            let index = self.of.get(&me.character).copied().unwrap_or(0);
-            let speaker = &self.phrasings[index];
-            let (number, text) = speaker.phrasing.say(&phrase, &used[index], &mut roll);
-            used[index].push(number);
+            // A companion whose character has left the cast uses the dialect of the cast's first member.
+            let speaker = &self.phrasings[self.of.get(&me.character).copied().unwrap_or(0)];
+            let (number, text) = speaker.phrasing.say(&phrase, &used, &mut roll);
+            used.push(number);
             let sentiment = speaker.sentiments.get(number as usize).copied();
-            BulkLine {
+            lines.push(BulkLine {
                 speaker: cue.speaker,
                 to: cue.to,
                 text,
                 sentiment: sentiment.unwrap_or(0.0),
-            }
-        };
-        conversation.cues.iter().map(line).collect()
+            });
+        }
+
+        let said = used[remembered..].iter();
+        (
+            lines,
+            said.filter_map(|number| u16::try_from(*number).ok())
+                .collect(),
+        )
     }
 }

@@ -4,6 +4,7 @@ use super::card::printable_note;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_console::render::plural;
+use parlor_dialect::registry;
 use parlor_model::World;
 use parlor_server::process::models;
 use parlor_server::worlds;
@@ -51,7 +52,9 @@ pub(crate) fn run(names: &[String], json: bool, solution: bool) -> anyhow::Resul
 }
 
 fn print_remarks(name: &str, world: &World, review: &PlotReview) {
-    for warning in models::warnings(world).iter().chain(&review.warnings) {
+    let mut warnings = models::warnings(world);
+    warnings.extend(registry::template_warnings(world));
+    for warning in warnings.iter().chain(&review.warnings) {
         eprintln!("{name}: warning: {}", printable_note(warning));
     }
     for note in &review.notes {

@@ -5,6 +5,7 @@ use clap::Args;
 use parlor_console::ExitStatus;
 use parlor_console::output::say;
 use parlor_engine::companions::newcomers;
+use parlor_engine::settings::runaway::Runaway;
 use parlor_model::companion::COMPANIONS_MAX;
 use parlor_model::{AccountId, Clock, Dice, SystemClock};
 use parlor_server::config::Config;
@@ -72,13 +73,14 @@ pub(crate) async fn run(config: &Config, args: SeedArgs) -> anyhow::Result<ExitS
         let id = Uuid::new_v5(&Uuid::NAMESPACE_OID, name.as_bytes());
         (AccountId(id), companions_of(id))
     };
+    // Nobody will come to help these companions, so they are made old enough to run away at once.
+    let grace = rules.runaway.as_ref().map(Runaway::grace);
+    let moved_in = SystemClock.now() - grace.unwrap_or_default();
     let mut created = 0;
     while created < args.users {
         let next = args.users.min(created + WRITTEN_AT_ONCE);
         let new: Vec<_> = (created..next).map(person).collect();
-        store
-            .seed_households(&world.name, &new, SystemClock.now())
-            .await?;
+        store.seed_households(&world.name, &new, moved_in).await?;
         created = next;
     }
 

@@ -159,7 +159,7 @@ impl ExportedCompanion {
             activity: companion.activity.to_string(),
             busy_until: companion.busy_until,
             team_slot: companion.team_slot,
-            added_at: home.arrivals.get(&companion.id).copied(),
+            added_at: Some(companion.added_at),
         }
     }
 }
