@@ -24,8 +24,9 @@ async function touchy() {
     ['agreeableness = 0.35', 'agreeableness = 0.0'],
     ['pull = 0.1', 'pull = 0.0'],
     ['pull = 0.2', 'pull = 0.0'],
-    ['conflict = 0.3 ', 'conflict = 0.01 '],
+    ['conflict = 0.25 ', 'conflict = 0.01 '],
     ['strikes = 3', 'strikes = 1'],
+    ['grace_hours = 24', 'grace_hours = 0'],
     ['difficulty = "easy"', 'difficulty = "normal"'],
     ['chance = 0.10', 'chance = 1.0'],
     ['odds = { easy = 0.8, normal = 0.5, hard = 0.2 }', 'odds = { easy = 1.0, normal = 0.0, hard = 1.0 }'],
@@ -65,15 +66,16 @@ const atHome = (page) => page.locator('.purse').waitFor();
 async function nester({ companions = 0, coins = 0, runs = 0, clock = false, ...options } = {}) {
   const page = await newcomer(browser, server, options);
   page.sockets = 0;
-  // Every page has one socket that reports sign-outs; don't count it.
-  page.on('websocket', (socket) => (page.sockets += socket.url().endsWith('/me/watch') ? 0 : 1));
-  page.on('request', (request) => (page.sockets += request.resourceType() === 'eventsource' ? 1 : 0));
   if (companions > 0) await give(page, '--companions', String(companions), '--coins', String(coins));
   for (let i = 0; i < runs; i += 1) await talk();
   if (clock) {
     await page.clock.install();
     await page.clock.pauseAt(Date.now() + 1_000);
   }
+  // The page on which they signed up has connections of its own.
+  await page.goto('about:blank');
+  page.on('websocket', () => (page.sockets += 1));
+  page.on('request', (request) => (page.sockets += request.resourceType() === 'eventsource' ? 1 : 0));
   await page.goto(`${server.url}/chatroom`);
   await (companions > 0 ? atHome(page) : page.getByRole('form', { name: 'Who moves in first?' }).waitFor());
   return page;
@@ -119,6 +121,26 @@ test('the latest conversation is typed and said line by line, skipped and replay
   await page.context().close();
 });
 
+test('the nest notices a sign-out without a socket, and other pages still open theirs', async () => {
+  const page = await nester({ companions: 3, clock: true });
+  for (const name of ['Moods', 'Earlier talks', 'Listen']) await part(page, name);
+  assert.equal(page.sockets, 0);
+
+  const opened = page.waitForEvent('websocket');
+  await goTo(page, 'You');
+  const socket = await opened;
+  assert.match(socket.url(), /\/me\/watch$/);
+  await page.goBack();
+  await atHome(page);
+  await until('the socket to close', () => socket.isClosed());
+
+  await page.context().clearCookies();
+  await page.clock.runFor(30_000);
+  await page.getByText('A made-up sample').waitFor();
+  assert.equal(page.sockets, 1);
+  await page.context().close();
+});
+
 test('a stranger sees a sample, and chooses at sign-up who moves in; others come along, talk soon, and are in a team (CL-92)', async () => {
   const page = await visit(browser, `${server.url}/`);
   await page.getByText('A made-up sample').waitFor();
@@ -128,7 +150,7 @@ test('a stranger sees a sample, and chooses at sign-up who moves in; others come
   await page.getByText('between a turtle and a garden').waitFor();
   await signUp(page, 'first-nester', 'Nester');
   await page.getByRole('link', { name: /^Join in/ }).waitFor();
-  await part(page, 'Companions');
+  await part(page, 'Moods');
   const feelings = page.getByRole('region', { name: 'How everybody feels' });
   assert.equal(await feelings.getByRole('listitem').count(), 8);
   const faces = await feelings.locator('.avatar').evaluateAll((all) => all.map((one) => one.outerHTML));
@@ -152,7 +174,8 @@ test('a stranger sees a sample, and chooses at sign-up who moves in; others come
 
 test('who comes back to the nest has it at once, and no connection (CL-66, CL-67)', async () => {
   const page = await nester({ companions: 2 });
-  await goTo(page, 'You');
+  await Promise.all([page.waitForEvent('websocket'), goTo(page, 'You')]);
+  page.sockets = 0;
   await page.route('**/api/chatroom/**', () => undefined);
   await goTo(page, 'Home');
   await atHome(page);
@@ -187,7 +210,7 @@ test('ten conversations of before are there, collapsed, and are read when they a
 
 test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to CL-76)', async () => {
   const page = await nester({ companions: 8, coins: 70, reducedMotion: 'reduce' });
-  await part(page, 'Companions');
+  await part(page, 'Moods');
   const woods = page.getByRole('region', { name: 'Out in the woods' });
   await woods.getByText('Everybody is at home.').waitFor();
   const gone = await until('a runaway', async () => {
@@ -225,7 +248,7 @@ test('a runaway is won back for coins, or it gets harder (CL-43, CL-47, CL-73 to
 
 test('moods of all companions and of a week, and meditation mends them (CL-40, CL-48, CL-90)', async () => {
   const page = await nester({ companions: 3, runs: 2, reducedMotion: 'reduce' });
-  await part(page, 'Companions');
+  await part(page, 'Moods');
   const feelings = page.getByRole('region', { name: 'How everybody feels' });
   const moods = await (await page.request.get(`${server.url}/api/chatroom/moods`)).json();
   assert.equal(await feelings.getByRole('listitem').count(), moods.companions.length);
@@ -272,7 +295,7 @@ for (const scheme of SCHEMES) {
     await give(beginner, '--companions', '3');
     await beginner.reload();
     await beginner.getByRole('heading', { name: 'Nothing was said yet' }).waitFor();
-    await part(beginner, 'Companions');
+    await part(beginner, 'Moods');
     await look(beginner, 'companions');
     await beginner.context().close();
     const page = await nester({ companions: 9, coins: 40, runs: 7, ...options });

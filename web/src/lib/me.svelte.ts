@@ -17,6 +17,8 @@ const SIGNED_OUT = 4401;
 /** How soon to recheck who is signed in, after the connection that reports sign-outs is lost. */
 const RETRY_MS_MIN = 1_000;
 const RETRY_MS_MAX = 60_000;
+/** How often a page without that connection asks who is signed in. */
+const POLL_MS = 30_000;
 
 class Me {
   account = $state.raw<Account | null>(null);
@@ -31,6 +33,7 @@ class Me {
 
   /** Ends when this person is signed out, wherever that is done. */
   #watch: WebSocket | null = null;
+  #isPolling = false;
   #isEntering = false;
   #retryMs = RETRY_MS_MIN;
   #retry: ReturnType<typeof setTimeout> | undefined;
@@ -147,6 +150,23 @@ class Me {
     await ask(client.DELETE('/me/sign-ins'));
   }
 
+  /** Polls for a sign-out instead of keeping a connection open, until the returned function is called. */
+  pollInstead(): () => void {
+    const poll = (): void => void this.#poll();
+    const timer = setInterval(poll, POLL_MS);
+    document.addEventListener('visibilitychange', poll);
+    this.#isPolling = true;
+    this.#drop();
+
+    return () => {
+      clearInterval(timer);
+      document.removeEventListener('visibilitychange', poll);
+      this.#isPolling = false;
+      // The next page may poll as well, and says so before this runs.
+      queueMicrotask(() => this.account !== null && this.#watch === null && !this.#isEntering && this.#stay());
+    };
+  }
+
   /** The server says that nobody is signed in any more. */
   forget(): void {
     this.#be({ account: null, csrf: null, signUp: this.signUp });
@@ -189,6 +209,16 @@ class Me {
     return before !== undefined && this.account?.id === before;
   }
 
+  async #poll(): Promise<void> {
+    const before = this.account?.id;
+    if (before === undefined || this.#isEntering || document.hidden) return;
+    const signedIn = await ask(client.GET('/session')).catch(() => null);
+    const isOutdated = this.#isEntering || this.account?.id !== before;
+    if (signedIn === null || isOutdated || signedIn.account?.id === before) return;
+    clearDrafts();
+    this.#be(signedIn);
+  }
+
   #be({ account, csrf: token, signUp }: SignedIn): void {
     this.signUp = signUp;
     // What somebody may do in the worlds depends on who it is.
@@ -203,6 +233,7 @@ class Me {
   /** Watches for this person being signed out, and asks the server whenever that is uncertain. */
   #stay(): void {
     this.#drop();
+    if (this.#isPolling) return;
     const url = new URL('/me/watch', location.href);
     url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
     const watch = new WebSocket(url);

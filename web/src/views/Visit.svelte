@@ -1,6 +1,7 @@
 <script lang="ts">
   import { untrack } from 'svelte';
   import { hasCompanions } from '../lib/front';
+  import { me } from '../lib/me.svelte';
   import { to, withQuery } from '../lib/route';
   import { router } from '../lib/router.svelte';
   import { worlds } from '../lib/worlds.svelte';
@@ -25,7 +26,10 @@
     return route.view === 'home' ? worlds.only?.name : undefined;
   });
   const world = $derived(worlds.named(name));
+  /** A nest keeps no connection open, and any page may turn out to be one until the worlds are known. */
+  const mayBeNest = $derived(worlds.all === null || world?.stage === 'nest');
 
+  $effect(() => (mayBeNest ? me.pollInstead() : undefined));
   $effect(() => {
     if (route.view !== 'chatroom' || world === null) return;
     const path = withQuery(to.world(world.name), { ...Object.fromEntries(router.query), world: '' });
