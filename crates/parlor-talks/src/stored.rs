@@ -121,6 +121,7 @@ impl Talks {
         if talk.form != Some(TalkForm::Room)
             && let Some(chat) = self.store.session(talk.id).await?
         {
+            self.know_partners(std::slice::from_ref(&chat)).await;
             return Ok(Some(self.of_chat(chat)));
         }
         if talk.form == Some(TalkForm::Chat) {
@@ -154,6 +155,18 @@ impl Talks {
         match talk.form {
             Some(form) => Ok(form),
             None => Ok(self.load(talk).await?.ok_or_else(|| talk.unknown())?.form()),
+        }
+    }
+
+    /// Refreshes the casts if one of these chats is with an unknown character, whom another process may just have
+    /// created.
+    pub(crate) async fn know_partners(&self, chats: &[Session]) {
+        let has_unknown = chats.iter().any(|chat| {
+            let world = self.worlds.get(&chat.world);
+            world.is_some_and(|world| world.character(&chat.character).is_none())
+        });
+        if has_unknown && let Some(service) = &self.chats {
+            service.look_for_newcomers().await;
         }
     }
 

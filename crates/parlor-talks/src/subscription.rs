@@ -71,10 +71,6 @@ impl Talks {
             return Ok((room, self.subscription(port, visitor, connection)));
         };
 
-        let world = self.worlds.get(&chat.world);
-        if world.is_none_or(|world| world.character(&chat.character).is_none()) {
-            self.chats()?.look_for_newcomers().await;
-        }
         let after = after.and_then(|line| match line {
             LastLine::Id(id) => Some(id),
             LastLine::Order(_) => None,
