@@ -639,7 +639,7 @@ impl World {
             takes_model: takes_model(world),
             own_life: models
                 .own_life(world, pace.duration())
-                .map(|life| OwnLifeState::of(life, world)),
+                .map(|life| OwnLifeState::of(life, world, models.model_of(world))),
             may_operate: viewer.may_enter(world) && viewer.operate().is_ok(),
             may_operate_server: viewer.operate().is_ok(),
         }

@@ -186,21 +186,15 @@ impl AppState {
         let pace = pace.unwrap_or_default();
 
         let mut standing = json::World::seen_by(viewer, world, paused, pace, &*self.models);
-        if standing.model.is_none() && standing.takes_model {
-            standing.model = self.model_of_other_roles(&world.name).await?;
+        if standing.takes_model {
+            let now = self.clock.now();
+            let mut records = self.store.roles(ROLES_MAX).await?;
+            records
+                .retain(|record| matches!(record.status(now), RoleStatus::Up | RoleStatus::Late));
+            let running: Vec<_> = records.into_iter().map(|record| record.report).collect();
+            standing.follow_roles(world, &running);
         }
         Ok(standing)
-    }
-
-    /// The language model that another process calls for this world. Roles that run apart may have other settings
-    /// than the gateway, and people must not be told that no model reads their lines.
-    async fn model_of_other_roles(&self, world: &Slug) -> Result<Option<String>, Problem> {
-        let now = self.clock.now();
-        let records = self.store.roles(ROLES_MAX).await?;
-        let mut running = records
-            .into_iter()
-            .filter(|record| matches!(record.status(now), RoleStatus::Up | RoleStatus::Late));
-        Ok(running.find_map(|mut record| record.report.models.remove(world)))
     }
 
     /// The conversation with this id, if the viewer may see it. Somebody else's conversation is reported as unknown.

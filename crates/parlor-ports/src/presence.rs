@@ -70,11 +70,21 @@ impl RoleReport {
         self.is_public && matches!(self.role.as_str(), "gateway" | "auth" | "all")
     }
 
-    /// True when this role speaks for this character.
+    /// True when this role speaks for this character. A place acts for whoever comes to it, and `mind` answers people
+    /// for the whole cast.
     pub fn acts_for(&self, world: &Slug, character: &Slug) -> bool {
-        matches!(self.role.as_str(), "character" | "bot" | "all")
+        let acts = match self.role.as_str() {
+            "character" | "bot" | "all" => self.names.is_empty() || self.names.contains(character),
+            "place" | "mind" => true,
+            _ => false,
+        };
+        acts && self.worlds.contains(world)
+    }
+
+    /// True if this role writes what the characters of this world say and do among themselves.
+    pub fn writes_own_life(&self, world: &Slug) -> bool {
+        matches!(self.role.as_str(), "character" | "bot" | "place" | "all")
             && self.worlds.contains(world)
-            && (self.names.is_empty() || self.names.contains(character))
     }
 }
 

@@ -1,8 +1,9 @@
 //! A world's own life, as the API shows it.
 
 use parlor_model::World;
-use parlor_model::world::WhenWatched;
+use parlor_model::world::{DialectKind, WhenWatched};
 use parlor_ports::model_connector::{OwnLife, OwnLifeMode};
+use parlor_ports::presence::RoleReport;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -12,6 +13,11 @@ use utoipa::ToSchema;
 pub struct OwnLifeState {
     /// It uses the model.
     uses_model: bool,
+    /// The models that it uses. Where roles run apart, they may differ from the model that answers people.
+    #[schema(required = true)]
+    model: Option<String>,
+    /// Some characters speak scripted lines all the same.
+    partly_scripted: bool,
     /// Conversations that begin because somebody watches are scripted all the same.
     scripted_when_watched: bool,
     /// False where roles run apart, or the run is recorded.
@@ -25,16 +31,94 @@ pub struct OwnLifeState {
 }
 
 impl OwnLifeState {
-    pub(crate) fn of(life: OwnLife, world: &World) -> Self {
+    /// `model` names the models that this process would use.
+    pub(crate) fn of(life: OwnLife, world: &World, model: Option<String>) -> Self {
         let begins_when_watched = !world.travels()
             && !world.has_bots()
             && world.trigger.when_watched == WhenWatched::Scripted;
+        let uses_model = life.mode != OwnLifeMode::Scripted;
+        let mut dialects = world
+            .public_cast()
+            .filter_map(|character| world.dialects.get(&character.dialect));
+        let has_script = dialects.any(|dialect| dialect.kind != DialectKind::Llm);
+
         Self {
-            uses_model: life.mode != OwnLifeMode::Scripted,
+            uses_model,
+            model: model.filter(|_| uses_model),
+            partly_scripted: uses_model && has_script && !world.travels(),
             scripted_when_watched: life.mode == OwnLifeMode::AsStarted && begins_when_watched,
             can_switch: life.can_switch,
             calls_per_hour: life.calls_per_hour,
             calls_per_day_max: life.calls_per_day_max,
+        }
+    }
+}
+
+impl super::World {
+    /// Corrects what this process knows about models by the reports of the `running` roles, which may have other
+    /// settings.
+    pub(crate) fn follow_roles(&mut self, world: &World, running: &[RoleReport]) {
+        let name = &world.name;
+        if !world.has_chat() {
+            self.follow_writers(world, running);
+        }
+
+        // `mind` writes the answers of chats. Otherwise any role's model is shown, because people must not be told that
+        // no model reads their lines.
+        let mut minds = running
+            .iter()
+            .filter(|role| role.role == "mind" && role.worlds.contains(name))
+            .peekable();
+        if minds.peek().is_some() {
+            self.model = minds.find_map(|role| role.models.get(name).cloned());
+        } else if self.model.is_none() {
+            let mut roles = running.iter();
+            self.model = roles.find_map(|role| role.models.get(name).cloned());
+        }
+    }
+
+    /// Describes the world's own life by the roles that write it, if any of them runs apart.
+    fn follow_writers(&mut self, world: &World, running: &[RoleReport]) {
+        let roles = running.iter();
+        let writers: Vec<_> = roles
+            .filter(|role| role.writes_own_life(&world.name))
+            .collect();
+        if writers.iter().all(|role| role.role == "all") {
+            return;
+        }
+
+        // A process with all roles reports no model, because it is its own gateway.
+        let own = self.own_life.as_ref().and_then(|life| life.model.clone());
+        let reported = writers.iter().map(|role| match role.role.as_str() {
+            "all" => own.as_deref(),
+            _ => role.models.get(&world.name).map(String::as_str),
+        });
+        let reported: Vec<_> = reported.collect();
+        let mut models: Vec<_> = reported.iter().flatten().copied().collect();
+        models.sort_unstable();
+        models.dedup();
+
+        if models.is_empty() {
+            if let Some(life) = &mut self.own_life {
+                life.uses_model = false;
+                life.model = None;
+                life.partly_scripted = false;
+            }
+            return;
+        }
+
+        let of_others = OwnLife {
+            mode: OwnLifeMode::AsStarted,
+            can_switch: false,
+            calls_per_hour: None,
+            calls_per_day_max: None,
+        };
+        let life = self
+            .own_life
+            .get_or_insert_with(|| OwnLifeState::of(of_others, world, None));
+        if life.uses_model {
+            life.model = Some(models.join(", "));
+            life.partly_scripted |= reported.contains(&None);
         }
     }
 }

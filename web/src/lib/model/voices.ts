@@ -9,8 +9,9 @@ import type { World } from '../api/client';
 export const isScripted = (conversation: string): boolean => conversation.startsWith('-85c2-9d', 13);
 
 /** Describes who writes new lines. Earlier lines may date from before the model was connected. */
-export function whoSpeaks({ model, ownLife }: World): string {
+export function whoSpeaks({ ownLife }: Pick<World, 'ownLife'>): string {
   if (!ownLife?.usesModel) return 'Scripted voices';
-  const name = model ?? 'a model';
-  return ownLife.scriptedWhenWatched ? `Scripted; on request ${name}` : `From now on: ${name}`;
+  const name = ownLife.model ?? 'a model';
+  if (ownLife.scriptedWhenWatched) return `Scripted; on request ${name}`;
+  return ownLife.partlyScripted ? `Scripts and ${name}` : `From now on: ${name}`;
 }
