@@ -38,6 +38,7 @@ pub(crate) fn world_of(cast: Vec<Character>, mechanics: serde_json::Value) -> Ar
         name: Slug::new("toy").unwrap(),
         title: "Toy".into(),
         about: String::new(),
+        background: None,
         seed: Some(7),
         access: Access::Open,
         pace: None,

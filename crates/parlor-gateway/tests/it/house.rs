@@ -70,6 +70,7 @@ pub(crate) fn world(name: &str, access: Access, aliases: &[&str]) -> Arc<World> 
         name: slug(name),
         title: "Central Perk".to_owned(),
         about: "Friends who can't let a remark go.".to_owned(),
+        background: None,
         seed: Some(7),
         access,
         pace: None,

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 /// The kinds of line that Parlor recognises in every world, each with its description for authors.
 #[rustfmt::skip] // a table
-pub const SHARED_QUESTIONS: [(&str, &str); 80] = [
+pub const SHARED_QUESTIONS: [(&str, &str); 81] = [
     ("hello", "A greeting."),
     ("how-are-you", "How are you? How was your day?"),
     ("doing", "What are you doing? Any plans?"),
@@ -53,6 +53,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 80] = [
     ("really", "Really? Are you sure?"),
     ("more", "Tell me more, or another question about what the character has just said."),
     ("opinion", "What do you think of #other#? The key about-SLUG answers this for one character."),
+    ("cross-with", "Used instead of opinion and about-SLUG while the character holds a grudge against #other#."),
     ("about-me", "What do you think of me? Can we be friends?"),
     ("thanks", "Thank you."),
     ("sorry", "An apology."),
@@ -92,6 +93,13 @@ pub const SHARED_QUESTIONS: [(&str, &str); 80] = [
     ("nothing-new", "In a mystery: the suspect has told all that they can on the subject."),
     ("accused", "In a mystery: a line accuses the suspect. The case is still open, so the answer must not confess."),
     ("other-accused", "In a mystery: a line accuses another suspect, who is #other#."),
+];
+
+/// The shared questions whose answers state lasting facts about a character, the most important first.
+#[rustfmt::skip] // one word a line would be half a page
+const LIFE_QUESTIONS: [&str; 23] = [
+    "who", "age", "work", "home", "family", "love", "friends", "pets", "likes", "dislikes", "place", "fear", "dream",
+    "food", "drink", "music", "books", "films", "sport", "travel", "sleep", "colour", "story",
 ];
 
 /// The start of the key that answers a question about another character: `about-ross`.
@@ -181,6 +189,31 @@ impl ScriptedAnswers {
         own.map_or(&[], |table| table.to(question))
     }
 
+    /// What a character's own answers say about their life, the most important first. Each entry is a subject and the
+    /// answers on it. The subject of one of the world's own questions is its first phrase, in quotation marks.
+    pub fn life_of(&self, me: &Character) -> Vec<String> {
+        let table = self.by_character.get(&me.slug);
+        let Some(table) = table.filter(|_| me.origin == Origin::World) else {
+            return Vec::new();
+        };
+
+        let keys = table.0.keys().map(String::as_str);
+        let others = keys.filter(|key| key.starts_with(ABOUT) && *key != "about-me");
+        let shared = LIFE_QUESTIONS.into_iter().chain(others);
+        let shared = shared.map(|key| (key, key.replace('-', " ")));
+        let own = self
+            .questions
+            .iter()
+            .filter_map(|(key, phrases)| Some((key.as_str(), format!("\"{}\"", phrases.first()?))));
+
+        let entries = shared.chain(own).filter_map(|(key, subject)| {
+            let answers = table.to(key).iter();
+            let answers: Vec<_> = answers.filter_map(|text| fixed_words(text, me)).collect();
+            (!answers.is_empty()).then(|| format!("{subject}: {}", answers.join(" ")))
+        });
+        entries.collect()
+    }
+
     /// True if the world has an answer that this character may give.
     pub fn has(&self, question: &str, me: &Character) -> bool {
         !self.own(question, me).is_empty() || !self.everybody.to(question).is_empty()
@@ -222,6 +255,13 @@ impl World {
     pub fn own_question(&self, line: &str, me: &Character) -> Option<&str> {
         self.visiting.answers.exact_question(line, me)
     }
+}
+
+/// The words of an answer. `None` if they depend on the talk or on dice.
+fn fixed_words(answer: &str, me: &Character) -> Option<String> {
+    let parts: Vec<_> = answer.split("#me#").collect();
+    let is_fixed = parts.iter().all(|part| !part.contains(['#', '[', '\\']));
+    is_fixed.then(|| parts.join(me.name.as_str()))
 }
 
 /// The letters and digits of a text, in lower case and without accents.

@@ -106,6 +106,10 @@ pub struct WorldTable {
     /// One sentence about the world.
     #[schemars(length(max = 2000))]
     pub about: String,
+    /// What a language model is told about the world. Set it if `about` is written for visitors and not for the
+    /// characters; "" tells the model nothing. Default: the text of `about`.
+    #[schemars(with = "String", length(max = 2000))]
+    pub background: Option<String>,
     /// The date in the story, which characters are told when they talk with people: a day ("1931-11-14"), words of the
     /// story's own ("the third day of Frost"), or "none". Default: "real", which is the server's date.
     #[schemars(with = "String")]

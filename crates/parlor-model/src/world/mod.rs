@@ -54,6 +54,8 @@ pub struct World {
     pub name: Slug,
     pub title: String,
     pub about: String,
+    /// What prompts say about the world instead of `about`.
+    pub background: Option<String>,
     /// Seed of the dice; `None` = a new one each run.
     pub seed: Option<u64>,
     pub access: Access,
@@ -343,7 +345,8 @@ impl World {
         self.setting = Arc::new(Setting {
             world: self.name.to_string(),
             title: self.title.clone(),
-            about: self.about.clone(),
+            about: self.background.as_ref().unwrap_or(&self.about).clone(),
+            answers: self.visiting.answers.clone(),
             lore_scan_depth: self.memory.lore_scan_depth,
         });
         self
@@ -448,6 +451,8 @@ pub struct Setting {
     pub world: String,
     pub title: String,
     pub about: String,
+    /// The scripted answers, from which a language model learns about the characters' lives.
+    pub answers: Arc<answers::ScriptedAnswers>,
     /// See [`Memory::lore_scan_depth`].
     pub lore_scan_depth: Option<u32>,
 }

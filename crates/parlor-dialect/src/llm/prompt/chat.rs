@@ -11,6 +11,7 @@
 //! to line comes after the history, and does not affect how much room the history gets.
 
 mod days;
+mod life;
 mod marks;
 mod memories;
 mod note;
@@ -48,7 +49,8 @@ const MEMORY_TOKENS_KEPT: usize = 1_500;
 const MODEST_FIRST_PROMPT_TOKENS: usize = 3_900;
 const MODEST_MEMORY_TOKENS_MIN: usize = 1_800;
 const HELLO_MEMORY_TOKENS_MIN: usize = 300;
-/// The history gets at least 1/n of the context; examples take at most 1/n of the history's budget.
+/// The history gets at least 1/n of the context; examples and the character's life together take at most 1/n of the
+/// history's budget.
 const HISTORY_SHARE: usize = 5;
 const EXAMPLES_SHARE: usize = 3;
 
@@ -63,6 +65,8 @@ pub(in crate::llm) struct ChatLayout<'a> {
     /// More than two speakers take or took part, so lines need name labels.
     is_group: bool,
     texts: SpeakerTexts,
+    /// What the character's scripted answers say about their life, as far as it fits.
+    life: String,
     /// Lore that is not in every prompt, or that is inserted between the lines.
     moving_lore: Vec<Lore>,
     /// The minimum and maximum token budget for memories.
@@ -104,6 +108,7 @@ impl<'a> ChatLayout<'a> {
             limits,
             me: data::name(&prompt.speaker.name),
             texts: SpeakerTexts::of(prompt, &standing),
+            life: String::new(),
             names,
             moving_lore,
             memory_tokens: (limits.context_tokens_max as usize / MEMORY_SHARE)
@@ -189,6 +194,8 @@ impl<'a> ChatLayout<'a> {
             examples_tokens -= estimate(&last) + TURN_TOKENS;
             self.report.examples_dropped += 1;
         }
+        self.life = life::text(self.prompt, examples_room - examples_tokens);
+        examples_tokens += estimate(&self.life);
         self.history_tokens = room - examples_tokens;
 
         if self.has_default_memory_limit() {
@@ -298,7 +305,10 @@ impl<'a> ChatLayout<'a> {
             scene.push(system::about(prompt));
         }
         scene.extend(prompt.note.as_deref().map(system::scene_note));
-        let character = system::persona(prompt, &self.texts.persona);
+        let mut character = system::persona(prompt, &self.texts.persona);
+        if !self.life.is_empty() {
+            character.push(self.life.clone());
+        }
         let mut parts = vec![
             (PromptPartKind::Instructions, self.instruction()),
             (PromptPartKind::Character, character.join("\n")),

@@ -6,6 +6,7 @@ mod callers;
 mod card;
 mod clean;
 mod dialect;
+mod life;
 mod prompt;
 mod stream;
 mod thoughts;

@@ -53,6 +53,7 @@ pub(super) fn reply() -> Prompt {
     Prompt {
         setting: Arc::new(Setting {
             lore_scan_depth: None,
+            answers: Arc::default(),
             world: "friends".to_owned(),
             title: "Central Perk".to_owned(),
             about: "Four friends who can't let a remark go.".to_owned(),

@@ -62,6 +62,7 @@ impl CheckContext<'_> {
             title: file.world.title.unwrap_or_else(|| name.to_string()),
             name,
             about: file.world.about,
+            background: file.world.background,
             seed: file.world.seed,
             access: file.world.access,
             visiting: Visiting {
