@@ -44,6 +44,7 @@ mod faults;
 mod feeds;
 mod fiction;
 mod figures;
+mod grudges;
 mod headlines;
 mod home;
 mod impostors;

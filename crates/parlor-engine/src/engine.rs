@@ -3,6 +3,7 @@
 use crate::cards;
 use crate::error::EngineError;
 use crate::mechanics::bots::Bots;
+use crate::mechanics::grudges::Grudges;
 use crate::mechanics::{self, Mechanic};
 use crate::plan::{Decision, Plan, PlannedLine, SettledLine, WordSource};
 use crate::rooms::RoomRules;
@@ -30,6 +31,7 @@ pub struct Engine {
     travel: Option<Travel>,
     bots: Option<Bots>,
     feed: Option<Feed>,
+    grudges: Option<Grudges>,
     rooms: Option<RoomRules>,
 }
 
@@ -41,6 +43,7 @@ impl Engine {
             travel: settings::of(&world)?,
             bots: settings::of(&world)?,
             feed: settings::of(&world)?,
+            grudges: settings::of(&world)?,
             rooms: RoomRules::of(&world, seed)?,
             world,
             seed,
@@ -71,6 +74,10 @@ impl Engine {
 
     pub fn feed(&self) -> Option<&Feed> {
         self.feed.as_ref()
+    }
+
+    pub fn grudges(&self) -> Option<&Grudges> {
+        self.grudges.as_ref()
     }
 
     pub fn rooms(&self) -> Option<&RoomRules> {

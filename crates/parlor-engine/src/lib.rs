@@ -29,6 +29,7 @@ pub mod mood;
 pub mod opening;
 pub mod plan;
 pub mod plot;
+pub mod quarrels;
 pub mod rooms;
 pub mod scene;
 pub mod sentiment;

@@ -1,6 +1,7 @@
 //! What a step knows.
 
 use crate::mood::{bond, mood};
+use crate::quarrels::SceneQuarrels;
 use crate::treatment::Treatment;
 use parlor_model::{
     Character, Conversation, ConversationKind, Dice, Envelope, Message, Name, Prompt, PromptLine,
@@ -23,6 +24,8 @@ pub struct Scene {
     pub memory: Vec<Arc<Message>>,
     /// Older lines that `me` knows and that are relevant to what is being said, best first.
     pub recalled: Vec<Message>,
+    /// Empty in a world without `[mechanics.grudges]`.
+    pub quarrels: SceneQuarrels,
     /// An override for the pause between lines. `None` uses the engine's.
     pub pace: Option<Duration>,
     /// True if an external program speaks for `me`. It decides for itself when it has had enough.

@@ -43,6 +43,7 @@ mod pace;
 pub mod past_talks;
 pub mod persona;
 pub mod prompt;
+pub mod quarrel;
 mod quotations;
 pub mod recall;
 pub mod recallable;

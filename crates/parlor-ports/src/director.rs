@@ -3,6 +3,7 @@
 
 use crate::error::PortError;
 use async_trait::async_trait;
+use parlor_model::quarrel::Quarrel;
 use parlor_model::world::Pace;
 use parlor_model::{Conversation, ConversationId, Move, RunId, Slug};
 use uuid::Uuid;
@@ -136,6 +137,14 @@ pub trait Director: Send + Sync {
     /// are not all at one place, or are currently travelling.
     async fn send_by_hand(&self, world: &Slug, _wish: MoveWish) -> Result<Move, DirectorError> {
         Err(nobody_travels(world))
+    }
+
+    /// The latest quarrel of each pair of characters, the most recent first. Empty in a world without grudges.
+    ///
+    /// # Errors
+    /// [`DirectorError::UnknownWorld`], or a port failed.
+    async fn quarrels(&self, _world: &Slug) -> Result<Vec<Quarrel>, DirectorError> {
+        Ok(Vec::new())
     }
 
     /// Checks now who has joined or left a world's cast, ahead of the next regular check.

@@ -9,6 +9,7 @@ use parlor_engine::Engine;
 use parlor_engine::opening::OpeningRequest;
 use parlor_engine::settings::travel::Travel;
 use parlor_engine::travel::{self, Departure};
+use parlor_model::quarrel::Quarrel;
 use parlor_model::world::{Pace, Place};
 use parlor_model::{
     Character, Conversation, ConversationId, Effects, EventId, Guard, Move, MoveState, MovedBy,
@@ -383,6 +384,14 @@ impl Director for WorldDirector {
         metrics::counter!(metric::MOVES, "by" => MovedBy::Hand.word()).increment(1);
         span.started("start journey", &world.name, result.group.0, &[row]);
         Ok(result)
+    }
+
+    async fn quarrels(&self, world: &Slug) -> Result<Vec<Quarrel>, DirectorError> {
+        let runtime = self.runtime(world)?;
+        let Some(quarrels) = self.runner.quarrels(world).await? else {
+            return Ok(Vec::new());
+        };
+        Ok(quarrels.all(runtime.engine.world(), self.runner.clock().now()))
     }
 
     async fn look_for_newcomers(&self, world: &Slug) {

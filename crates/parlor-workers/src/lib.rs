@@ -24,6 +24,7 @@ pub mod play;
 mod posted_facts;
 pub mod presence;
 pub mod prompt_preview;
+mod quarrel_cache;
 pub mod relay;
 pub mod replay;
 pub mod retention;

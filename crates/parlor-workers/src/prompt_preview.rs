@@ -2,7 +2,9 @@
 //! decided again, and its prompt is returned instead of spoken.
 
 use crate::posted_facts::PostedFacts;
+use crate::quarrel_cache::QuarrelCache;
 use parlor_engine::plot::FactMind;
+use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Engine, Scene, WordSource};
 use parlor_model::world::Pace;
 use parlor_model::{
@@ -79,7 +81,14 @@ pub async fn rehearse(
 
     let heard = line_before(store, id, order).await?;
     let event = event_of(engine, &conversation, heard, wanted.speaker)?;
-    let scene = scene(engine, store, event, order).await?;
+    let mut scene = scene(engine, store, event, order).await?;
+    if let Some(rules) = engine.grudges().cloned() {
+        let world = engine.world();
+        let at = scene.envelope.time;
+        let quarrels = QuarrelCache::in_the_past(rules, store, &world.name, at).await?;
+        quarrels.add_to(world, &mut scene);
+    }
+
     let mut prompt = prompt(engine, &scene)?;
     let posted = PostedFacts::default().of(engine.world(), store).await;
     FactMind::add_to_own_life(engine.world(), &posted, &mut prompt);
@@ -171,6 +180,7 @@ async fn scene(
         heard: record.message,
         memory: if is_first { Vec::new() } else { record.memory },
         recalled: record.recalled,
+        quarrels: SceneQuarrels::default(),
         pace: record.pace.map(Pace::duration),
         speaks_itself: false,
         shows_feelings: true,

@@ -133,6 +133,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/worlds/{world}/moves", Look),
     ("GET /api/worlds/{world}/places", Look),
     ("GET /api/worlds/{world}/players/{player}/facts", Game),
+    ("GET /api/worlds/{world}/quarrels", Look),
     ("GET /characters", SignedIn),
     ("GET /characters/id/{id}", Owner),
     ("GET /health", Public),

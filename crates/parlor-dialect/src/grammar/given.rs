@@ -5,7 +5,7 @@ use super::words::{keyword_of, noun_of};
 use crate::phrases::{QUOTE_CHARS_MAX, addressees, heard, in_a_sentence};
 use parlor_model::dice::Roll;
 use parlor_model::text::shorten;
-use parlor_model::{Name, Prompt, PromptLine, Purpose};
+use parlor_model::{Message, Name, Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,10 +82,16 @@ impl<'a> Facts<'a> {
                 .map(|words| in_a_sentence(words)),
             PromptSymbol::Like => roll.pick(&speaker.likes).map(|words| in_a_sentence(words)),
             PromptSymbol::Other => self.other().map(Cow::Borrowed),
-            PromptSymbol::Recalled => self.recalled().map(|line| in_quotes(&line.text)),
-            PromptSymbol::RecalledWho => self
-                .recalled()
-                .map(|line| Cow::Borrowed(line.from.as_str())),
+            PromptSymbol::Recalled => {
+                let insult = self.insult().map(|insult| &insult.text);
+                let text = insult.or_else(|| Some(&self.recalled()?.text))?;
+                Some(in_quotes(text))
+            }
+            PromptSymbol::RecalledWho => {
+                let offender = self.insult().map(|insult| &insult.from);
+                let name = offender.or_else(|| Some(&self.recalled()?.from))?;
+                Some(Cow::Borrowed(name.as_str()))
+            }
         }
     }
 
@@ -102,6 +108,14 @@ impl<'a> Facts<'a> {
             .filter(|line| self.prompt.may_bring_up(line))
             .filter_map(|line| self.keyword_in(&line.text))
             .find(|word| Some(word) != now.as_ref())
+    }
+
+    /// The insult that the line is about, if it is part of a quarrel.
+    fn insult(&self) -> Option<&'a Message> {
+        let quarrels = &self.prompt.quarrels;
+        let grudge = quarrels.grudges.first();
+        let grudge = grudge.filter(|_| quarrels.turn.is_some())?;
+        Some(&grudge.insult)
     }
 
     /// The most relevant older line.

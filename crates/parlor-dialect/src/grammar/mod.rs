@@ -21,7 +21,8 @@
 //! multi-word phrase in the last sentence, because anger is answered first. Four times in ten `grudge` ranks even
 //! higher: the speaker recalls something that the addressee once said in anger. Last come `kind` (praise or
 //! affection), `question` (ends with `?`), `shout` (ends with `!`) and `before` (the other speaker said something
-//! earlier to come back to; lines that match `cue:grief` don't count).
+//! earlier to come back to; lines that match `cue:grief` don't count). In a world with `[mechanics.grudges]`, the cues
+//! for quarrels (`quarrel`) come before all of these.
 //!
 //! # Provided symbols
 //! `#me#`, `#you#`, `#topic#`, `#heard#` (the line, shortened), `#keyword#` (its most distinctive word; from a
@@ -44,6 +45,7 @@ mod grief;
 mod modifier;
 mod parse;
 mod published;
+mod quarrel;
 mod sheet;
 mod words;
 
@@ -216,6 +218,10 @@ impl Grammar {
             (Purpose::Gossip(_), _) => &[Occasion::Gossip, Occasion::Open],
             (Purpose::Aside, _) => &[Occasion::Aside, Occasion::Reply],
         };
+        if let Some(entrance) = self.quarrel_entrance(prompt, occasions) {
+            return Some(entrance);
+        }
+
         let found = self.cues_heard(prompt);
         let is_on = |cue: CueId| {
             let built_in = BUILT_IN_CUES.get(usize::from(cue.0));
@@ -248,6 +254,11 @@ impl Grammar {
             return Ok(grammar);
         }
         grammar.add_cues(sheet)?;
+        for (name, _) in quarrel::QUARREL_CUES {
+            if grammar.cue(name).is_none() {
+                grammar.new_cue(name)?;
+            }
+        }
         grammar.add_entrances();
         Ok(grammar)
     }

@@ -5,6 +5,7 @@ pub mod aside;
 pub mod bots;
 pub mod exchange_limit;
 pub mod gossip;
+pub mod grudges;
 
 use crate::EngineError;
 use crate::plan::{Plan, SettledLine};
@@ -58,6 +59,7 @@ pub const ALL: &[MechanicRegistration] = &[
     settings_only::<settings::rare_events::RareEvents>(),
     settings_only::<settings::travel::Travel>(),
     acting::<bots::Bots>(),
+    acting::<grudges::Grudges>(),
     settings_only::<settings::feed::Feed>(),
     settings_only::<settings::rooms::Rooms>(),
 ];

@@ -37,7 +37,10 @@ struct TreatmentFile {
     #[serde(default)]
     unless: Vec<String>,
     hostile: Hostile,
-    polite: Vec<String>,
+    thanks: Vec<String>,
+    apologies: Vec<String>,
+    #[serde(default)]
+    excuses: Vec<String>,
     kind: Vec<String>,
     lists: BTreeMap<String, Vec<String>>,
 }
@@ -53,6 +56,8 @@ struct Hostile {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum PatternMeaning {
     Treatment(Treatment),
+    /// A polite line that can also end a quarrel.
+    Apology,
     /// The line addresses someone else.
     Elsewhere,
 }
@@ -84,6 +89,7 @@ pub(super) struct Language {
     reported: PhraseSet,
     not_reported: PhraseSet,
     unless: PhraseSet,
+    excuses: PhraseSet,
 }
 
 #[derive(Debug)]
@@ -146,6 +152,12 @@ impl Languages {
         reporting.fold(0, |bits, (number, _)| bits | 1 << number)
     }
 
+    /// True if the words contain a "but" in one of the bit set `languages`.
+    pub(super) fn have_excuse(&self, words: &[WordId], languages: u32) -> bool {
+        let mut languages = self.numbered(languages);
+        languages.any(|(_, language)| language.excuses.are_in(words))
+    }
+
     fn numbered(&self, bits: u32) -> impl Iterator<Item = (usize, &Language)> {
         let languages = self.languages.iter().enumerate();
         languages.filter(move |(number, _)| bits >> number & 1 == 1)
@@ -160,7 +172,8 @@ impl Language {
             (&file.hostile.anywhere, hostile, Scope::Clause),
             (&file.hostile.sentence, hostile, Scope::Sentence),
             (&file.hostile.line, hostile, Scope::Line),
-            (&file.polite, treatment(Treatment::Polite), Scope::Clause),
+            (&file.thanks, treatment(Treatment::Polite), Scope::Clause),
+            (&file.apologies, PatternMeaning::Apology, Scope::Clause),
             (&file.kind, treatment(Treatment::Kind), Scope::Clause),
             (&file.elsewhere, PatternMeaning::Elsewhere, Scope::Clause),
         ];
@@ -196,6 +209,7 @@ impl Language {
             reported: phrases(&file.reported)?,
             not_reported: phrases(&file.not_reported)?,
             unless: phrases(&file.unless)?,
+            excuses: phrases(&file.excuses)?,
         })
     }
 

@@ -22,6 +22,8 @@ pub(super) struct Clause {
     pub(super) sentence: usize,
     /// Its words are capitalized, like a name's.
     pub(super) may_be_name: bool,
+    /// A question mark follows it.
+    pub(super) ends_question: bool,
 }
 
 #[derive(Debug, Default)]
@@ -106,6 +108,13 @@ impl Tokenizer<'_> {
                 self.end_clause();
                 self.sentence += 1;
             }
+            LineToken::QuestionMark => {
+                self.end_clause();
+                if let Some(last) = self.line.clauses.last_mut() {
+                    last.ends_question = true;
+                }
+                self.sentence += 1;
+            }
         }
     }
 
@@ -118,6 +127,7 @@ impl Tokenizer<'_> {
                 may_be_name: words.len() == capitals && capitals <= NAME_WORDS_MAX,
                 words,
                 sentence: self.sentence,
+                ends_question: false,
             });
         }
     }

@@ -30,15 +30,28 @@ pub enum Treatment {
     Kind,
 }
 
-impl Treatment {
-    /// How `text` treats its addressee, named `listener`. `None` if that can't be determined.
-    pub fn of(text: &str, listener: &str) -> Option<Self> {
+/// All that a line does to its listener.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Conduct {
+    pub(crate) treatment: Option<Treatment>,
+    /// True if it apologises without an excuse, and adds no insult.
+    pub(crate) is_apology: bool,
+}
+
+impl Conduct {
+    fn of(text: &str, listener: &str) -> Self {
         let languages = Languages::built_in();
         let line = TokenizedLine::read(text, listener, &languages.vocabulary);
-        LineReading::new(&line, languages).treatment()
+        let reading = LineReading::new(&line, languages);
+        let treatment = reading.treatment();
+        Self {
+            treatment,
+            is_apology: treatment != Some(Treatment::Hostile)
+                && reading.has_apology(&line, languages),
+        }
     }
 
-    pub fn of_line(line: &Message) -> Option<Self> {
+    pub(crate) fn of_line(line: &Message) -> Self {
         let of = |listener: &str| {
             cache::or_read(&line.text, listener, || Self::of(&line.text, listener))
         };
@@ -46,6 +59,17 @@ impl Treatment {
             [one] => of(one),
             many => of(&many.join(" ")),
         }
+    }
+}
+
+impl Treatment {
+    /// How `text` treats its addressee, named `listener`. `None` if that can't be determined.
+    pub fn of(text: &str, listener: &str) -> Option<Self> {
+        Conduct::of(text, listener).treatment
+    }
+
+    pub fn of_line(line: &Message) -> Option<Self> {
+        Conduct::of_line(line).treatment
     }
 
     /// The sentiment of a line that consists only of this treatment, -1.0 to 1.0.

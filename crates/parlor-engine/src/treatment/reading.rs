@@ -12,6 +12,7 @@ type Bits = u32;
 struct ClauseFinding {
     meaning: PatternMeaning,
     scope: Scope,
+    clause: usize,
     sentence: usize,
     language: Bits,
 }
@@ -46,7 +47,7 @@ impl LineReading {
         let mut sentences = vec![nothing; count];
         let mut findings = Vec::new();
 
-        for clause in &line.clauses {
+        for (index, clause) in line.clauses.iter().enumerate() {
             let words = &line.words[clause.words.clone()];
             let sentence = &mut sentences[clause.sentence];
             let mut is_understood = false;
@@ -58,6 +59,7 @@ impl LineReading {
                 findings.extend(rules.into_iter().flatten().map(|rule| ClauseFinding {
                     meaning: rule.meaning,
                     scope: rule.scope,
+                    clause: index,
                     sentence: clause.sentence,
                     language: bit,
                 }));
@@ -85,7 +87,7 @@ impl LineReading {
         let is_whole = self.sentences.iter().all(|sentence| sentence.is_understood);
         let findings = self.findings.iter();
         let counting = findings.filter_map(|found| match found.meaning {
-            PatternMeaning::Treatment(Polite) => Some(Polite),
+            PatternMeaning::Treatment(Polite) | PatternMeaning::Apology => Some(Polite),
             PatternMeaning::Treatment(other) => self.is_aimed(found, is_whole).then_some(other),
             PatternMeaning::Elsewhere => None,
         });
@@ -93,6 +95,23 @@ impl LineReading {
             (Some(Hostile), Kind) | (Some(Kind), Hostile) => None,
             (Some(Kind), Polite) => before,
             _ => Some(next),
+        })
+    }
+
+    /// True if the line has an apology that is neither a question ("Sorry, what?") nor followed by an excuse ("Sorry,
+    /// but no").
+    pub(super) fn has_apology(&self, line: &TokenizedLine, languages: &Languages) -> bool {
+        let findings = self.findings.iter();
+        let mut apologies = findings.filter(|found| found.meaning == PatternMeaning::Apology);
+        apologies.any(|found| {
+            let first = &line.clauses[found.clause];
+            let mut backwards = line.clauses.iter().rev();
+            let last = backwards.find(|clause| clause.sentence == found.sentence);
+            let last = last.unwrap_or(first);
+
+            // The first word is skipped, because "But I'm sorry" is no excuse.
+            let rest = &line.words[first.words.start + 1..last.words.end];
+            !last.ends_question && !languages.have_excuse(rest, found.language)
         })
     }
 

@@ -12,6 +12,8 @@ pub(super) enum LineToken<'a> {
     Pause,
     /// The end of a sentence.
     Stop,
+    /// The end of a question.
+    QuestionMark,
 }
 
 /// Splits a folded text into tokens. An apostrophe or hyphen inside a word separates like a space.
@@ -31,7 +33,8 @@ pub(super) fn cut(text: &str, mut found: impl FnMut(LineToken<'_>)) {
         match first {
             _ if is_dense(first) => found(LineToken::Dense(piece)),
             _ if is_letter(first) => found(LineToken::Word(piece)),
-            '.' | '!' | '?' | '。' | '।' | '؟' | '۔' | '\n' => found(LineToken::Stop),
+            '.' | '!' | '。' | '।' | '۔' | '\n' => found(LineToken::Stop),
+            '?' | '؟' => found(LineToken::QuestionMark),
             '\'' | '’' | '‘' | 'ʼ' | '`' | '-' | '_'
                 if is_letter(before) && after.starts_with(is_letter) => {}
             _ if first.is_whitespace() => {}

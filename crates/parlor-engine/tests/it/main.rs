@@ -10,6 +10,7 @@ mod mystery;
 mod plot;
 mod posting;
 mod proof;
+mod quarrels;
 mod rooms;
 mod stage;
 mod step;

@@ -216,6 +216,7 @@ impl Stage {
             heard: heard.map(|m| m.message.clone()),
             memory,
             recalled: Vec::new(),
+            quarrels: parlor_engine::quarrels::SceneQuarrels::default(),
             pace: None,
             speaks_itself: false,
             shows_feelings: true,

@@ -21,6 +21,7 @@ pub(crate) mod messages;
 pub(crate) mod operations;
 pub(crate) mod playthroughs;
 pub(crate) mod profile;
+pub(crate) mod quarrels;
 pub(crate) mod rooms;
 pub(crate) mod routes;
 pub(crate) mod search;

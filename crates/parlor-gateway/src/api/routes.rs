@@ -22,8 +22,8 @@ use super::talk::prompt::prompt_behind;
 use super::world_files::drafting;
 use super::{
     bonds, bundled_worlds, catalogue, characters, compat, conversations, crisis_help, events,
-    facts, feeds, knows, lists, look, messages, playthroughs, profile, search, travel, world_files,
-    worlds,
+    facts, feeds, knows, lists, look, messages, playthroughs, profile, quarrels, search, travel,
+    world_files, worlds,
 };
 use crate::api::chat::endpoint::ChatEndpoint;
 use crate::auth::AuthService;
@@ -48,6 +48,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(crisis_help::crisis_help))
         .routes(routes!(characters::character))
         .routes(routes!(characters::character_moods))
+        .routes(routes!(quarrels::world_quarrels))
         .routes(routes!(profile::character_profile))
         .routes(routes!(catalogue::import))
         .routes(routes!(catalogue::remove))

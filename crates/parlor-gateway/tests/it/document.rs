@@ -322,6 +322,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/worlds/{world}/knows",
             "GET /api/worlds/{world}/messages",
             "GET /api/worlds/{world}/moods",
+            "GET /api/worlds/{world}/quarrels",
             "GET /api/worlds/{world}/moves",
             "GET /api/worlds/{world}/places",
             "GET /api/worlds/{world}/players/{player}/facts",

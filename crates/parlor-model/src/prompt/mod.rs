@@ -18,6 +18,7 @@ use crate::crisis::{Crisis, CrisisHelp, Tact};
 use crate::dice::Dice;
 use crate::id::ConversationId;
 use crate::name::Name;
+use crate::quarrel::PromptQuarrels;
 use crate::recallable::is_recallable;
 use crate::sampling::Sampling;
 use crate::story_date::StoryCalendar;
@@ -183,6 +184,8 @@ pub struct Prompt {
     pub mood: Option<f64>,
     /// How the speaker feels about the addressee, -1.0 (a grudge) to 1.0 (a friend); `None` = unknown.
     pub bond: Option<f64>,
+    /// Empty in a world without `[mechanics.grudges]`.
+    pub quarrels: PromptQuarrels,
     /// Whether the person addressed has spoken of a danger, such as suicide or violence.
     pub crisis: Crisis,
     /// The care that is due because people have spoken of something painful.
@@ -229,6 +232,7 @@ impl Prompt {
             note: None,
             mood: None,
             bond: None,
+            quarrels: PromptQuarrels::default(),
             crisis: Crisis::default(),
             tact: Tact::default(),
             payer: None,

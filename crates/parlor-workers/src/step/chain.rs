@@ -5,6 +5,7 @@
 use super::commit::DecidedBatch;
 use super::cover::CoveredRoles;
 use super::{PreparedStep, Progress, RunningWorld, SpokenStep, StepRunner, speak};
+use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
 use parlor_model::{
     Character, Conversation, ConversationStatus, Effects, Envelope, EventBody, Guard, Message, Name,
@@ -189,7 +190,7 @@ impl StepRunner {
             return None;
         };
         let me = self.local_recipient(draft, envelope)?;
-        Some(Scene {
+        let mut scene = Scene {
             memory: draft.memory(&me, heard)?,
             shows_feelings: draft.running.runtime.shows_feelings(&me),
             envelope: envelope.clone(),
@@ -197,9 +198,14 @@ impl StepRunner {
             conversation: draft.conversation.clone(),
             heard: Some(heard.clone()),
             recalled: Vec::new(),
+            quarrels: SceneQuarrels::default(),
             pace: draft.pace,
             speaks_itself: false,
-        })
+        };
+        if let Some(quarrels) = &draft.running.quarrels {
+            quarrels.add_to(draft.running.runtime.engine.world(), &mut scene);
+        }
+        Some(scene)
     }
 
     /// Returns the recipient of an envelope if this process acts or covers for it, and caches that in the draft.

@@ -6,6 +6,7 @@ use super::{
     DecidedStep, DeferredWork, Progress, StepResult, StepRunner, SuppliedWords, defer, refuse,
     speak, unknown_character, unknown_world,
 };
+use parlor_engine::quarrels::SceneQuarrels;
 use parlor_engine::{Decision, Scene};
 use parlor_model::world::Pace;
 use parlor_model::{Character, Envelope, World};
@@ -42,17 +43,26 @@ impl StepRunner {
 
         let mut recalled = record.recalled;
         recalled.retain(|line| world.may_remember(me, line));
-        let scene = Scene {
+        let mut scene = Scene {
             envelope: event.event(),
             me: me.clone(),
             conversation: record.conversation,
             heard: record.message,
             memory: record.memory,
             recalled,
+            quarrels: SceneQuarrels::default(),
             pace: record.pace.map(Pace::duration),
             speaks_itself: given.is_some(),
             shows_feelings: runtime.shows_feelings(me),
         };
+        if let Some(quarrels) = &running.quarrels {
+            let began_at = scene.conversation.created_at;
+            self.retry_forever("quarrels", || {
+                quarrels.catch_up(&*self.store, &*self.clock, &world.name, began_at)
+            })
+            .await;
+            quarrels.add_to(world, &mut scene);
+        }
 
         let mut decision = runtime.engine.decide(&scene);
         if matches!(decision, Decision::Refuse(_))

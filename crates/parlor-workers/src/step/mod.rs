@@ -35,6 +35,7 @@ use crate::embedding_batches::BatchLimits;
 use crate::lease::StoreContact;
 use crate::past_cache::PastCache;
 use crate::posted_facts::PostedFacts;
+use crate::quarrel_cache::QuarrelCache;
 use crate::served_inboxes::ServedInboxes;
 use crate::traffic::Traffic;
 use futures::future::join_all;
@@ -186,6 +187,8 @@ impl PreparedStep {
 pub(crate) struct RunningWorld {
     pub(crate) runtime: Arc<WorldRuntime>,
     pub(crate) meters: Arc<DialectMeters>,
+    /// `None` in a world without grudges.
+    quarrels: Option<Arc<QuarrelCache>>,
     /// True when one of its dialects is slow.
     is_slow: bool,
 }
@@ -319,6 +322,18 @@ impl StepRunner {
 
     fn running(&self, world: &Slug) -> Option<RunningWorld> {
         self.runtimes.read().get(world).cloned()
+    }
+
+    /// A world's quarrels, after reading its new lines. `None` in a world without grudges.
+    pub(crate) async fn quarrels(&self, world: &Slug) -> PortResult<Option<Arc<QuarrelCache>>> {
+        let Some(cache) = self.running(world).and_then(|running| running.quarrels) else {
+            return Ok(None);
+        };
+        let now = self.clock.now();
+        cache
+            .catch_up(&*self.store, &*self.clock, world, now)
+            .await?;
+        Ok(Some(cache))
     }
 
     /// True when a world has a dialect, or a decision model, that is slow.
@@ -497,8 +512,10 @@ impl SuppliedWords {
 impl RunningWorld {
     fn new(runtime: WorldRuntime) -> Self {
         let is_slow = runtime.dialects.values().any(|dialect| dialect.is_slow());
+        let grudges = runtime.engine.grudges().cloned();
         Self {
             meters: Arc::new(DialectMeters::of(&runtime.dialects)),
+            quarrels: grudges.map(QuarrelCache::new).map(Arc::new),
             runtime: Arc::new(runtime),
             is_slow,
         }

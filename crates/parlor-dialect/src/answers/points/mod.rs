@@ -434,6 +434,12 @@ impl<'a> HeardLine<'a> {
     }
 
     fn opinion(&self, other: String) -> LinePoint {
+        let mut grudges = self.prompt.quarrels.grudges.iter();
+        let is_cross = grudges.any(|grudge| grudge.against().as_str() == other);
+        if is_cross && self.has("cross-with") {
+            return LinePoint::with("cross-with", "other", other);
+        }
+
         let slug = self.book.slug_of(&other);
         let own = slug.map(|slug| format!("{ABOUT}{slug}"));
         let own = own.filter(|question| self.has(question));

@@ -20,6 +20,7 @@ mod crisis;
 pub mod data;
 mod facts;
 mod forgery;
+mod quarrels;
 mod shaped;
 pub(super) mod story;
 mod summary;

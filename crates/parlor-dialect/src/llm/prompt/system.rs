@@ -2,8 +2,7 @@
 
 use super::card::SpeakerTexts;
 use super::data::SpeakerNames;
-use super::facts;
-use super::{authored, data, labelled, shaped, words};
+use super::{authored, data, facts, labelled, quarrels, shaped, words};
 use crate::llm::tokens::head;
 use parlor_model::{Name, Prompt, PromptLine, Purpose, Quote, Recollection};
 use std::fmt::Write;
@@ -88,10 +87,13 @@ impl SystemText<'_> {
         }
         let mood = prompt.mood.and_then(words::mood);
         lines.extend(mood.map(str::to_owned));
-        if let Some(bond) = prompt.bond {
+        if let Some(bond) = prompt.bond
+            && !quarrels::concerns_addressee(prompt)
+        {
             let whom = list_or(&self.names(&prompt.to), "them");
             lines.extend(words::bond(bond, &whom));
         }
+        lines.extend(quarrels::rows(prompt, self.names));
         lines
     }
 

@@ -248,6 +248,8 @@ impl Answerer {
             prompt.mood = None;
             prompt.bond = None;
             prompt.chat.get_or_insert_default().is_crisis_doubtful = talk.is_crisis_doubtful(world);
+        } else if let Some(quarrels) = self.runner.quarrels(&world.name).await? {
+            prompt.quarrels.grudges = quarrels.of(world, talk.me, talk.id, now).grudges;
         }
 
         let Some(reminder) = talk.reminder(world, now) else {

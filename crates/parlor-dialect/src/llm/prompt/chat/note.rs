@@ -2,7 +2,7 @@
 
 use super::ChatLayout;
 use crate::llm::clean::NOTE_BEGINS;
-use crate::llm::prompt::{authored, crisis, data, facts, words};
+use crate::llm::prompt::{authored, crisis, data, facts, quarrels, words};
 use crate::llm::tokens::{estimate, head};
 use parlor_model::card::MacroValues;
 use parlor_model::card::lore::LorePlace;
@@ -36,7 +36,7 @@ impl ChatLayout<'_> {
         )
     }
 
-    /// The room that facts and the offer of actions take.
+    /// The room that facts, quarrels and the offer of actions take.
     pub(super) fn plot_tokens(&self) -> usize {
         let actions = self.prompt.actions().iter();
         let actions = actions.map(|action| {
@@ -48,6 +48,7 @@ impl ChatLayout<'_> {
         let tokens: usize = self
             .facts(self.prompt.memory.len())
             .into_iter()
+            .chain(quarrels::rows(self.prompt, &self.names))
             .chain(actions)
             .map(|text| estimate(&text))
             .sum();
@@ -94,6 +95,8 @@ impl ChatLayout<'_> {
         let mood = prompt.mood.and_then(words::mood).map(str::to_owned);
         let bond = prompt.bond.and_then(|bond| words::bond(bond, &whom));
         parts.extend(mood.into_iter().chain(bond).map(situation));
+        let grudges = quarrels::rows(prompt, &self.names);
+        parts.extend(grudges.into_iter().map(situation));
         parts.extend(
             self.chat
                 .lacks_unshared

@@ -1,0 +1,157 @@
+//! **Grudges** (`[mechanics.grudges]`): a quarrel outlasts its conversation. [`crate::quarrels`] derives who is cross
+//! with whom. This mechanic adds the speaker's quarrels to each prompt, and rolls the dice for what the line does about
+//! them. A dialect only finds the words, and those words then decide whether a quarrel has begun or ended.
+
+use super::Mechanic;
+use crate::plan::{Plan, WordSource};
+use crate::scene::Scene;
+use crate::settings::MechanicSettings;
+use chrono::{DateTime, TimeDelta, Utc};
+use parlor_model::quarrel::{Grudge, QuarrelTurn};
+use parlor_model::{Prompt, Purpose, World};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// A quarrel is always the subject for this many lines after an insult, and at the start of each later conversation.
+const CONFRONTATION_LINES: u32 = 3;
+/// Nobody apologises before this line of a conversation, so that a quarrel is seen before it ends.
+const APOLOGY_FROM_LINE: u32 = 5;
+
+/// A character who is insulted holds a grudge, in later conversations too, until one of the two apologises.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct Grudges {
+    /// The chance, for each reply, that a character loses their temper and begins a quarrel, from 0 to 1. With 0,
+    /// only the insults that they say anyway begin one.
+    #[schemars(range(min = 0.0, max = 1.0))]
+    pub flare_up: f64,
+    /// The chance that a scripted line is about a quarrel and not about the topic, from 0 to 1. The lines right
+    /// after an insult always are, and so are the first lines of the pair's later conversations.
+    #[schemars(range(min = 0.0, max = 1.0))]
+    pub bring_up: f64,
+    /// The chance, for each reply, that a character apologises for an insult from an earlier conversation, from 0 to 1.
+    #[schemars(range(min = 0.0, max = 1.0))]
+    pub make_up: f64,
+    /// The number of days after which a grudge is forgotten without an apology.
+    #[schemars(range(min = 1, max = 3_650))]
+    pub days: u32,
+}
+
+impl Default for Grudges {
+    fn default() -> Self {
+        Self {
+            flare_up: 0.0,
+            bring_up: 0.25,
+            make_up: 0.2,
+            days: 14,
+        }
+    }
+}
+
+impl MechanicSettings for Grudges {
+    const NAME: &'static str = "grudges";
+}
+
+impl Mechanic for Grudges {
+    fn decide(&self, _world: &World, scene: &Scene, plan: &mut Plan) {
+        let exchanges_max = plan.exchanges_max;
+        for line in &mut plan.lines {
+            let is_last = line.is_last(exchanges_max);
+            let WordSource::Prompt(prompt) = &mut line.words else {
+                continue;
+            };
+
+            let mut grudges = scene.quarrels.grudges.clone();
+            grudges.sort_by_key(|grudge| relevance(grudge, prompt));
+            prompt.quarrels.grudges = grudges;
+            if matches!(prompt.purpose, Purpose::Open | Purpose::Reply) {
+                prompt.quarrels.turn = self.turn(scene, prompt, is_last);
+            }
+        }
+    }
+}
+
+/// Orders grudges: those between the speaker and the addressee first, and the speaker's own before the other's.
+fn relevance(grudge: &Grudge, prompt: &Prompt) -> (bool, bool) {
+    let is_with_addressee = prompt.to.iter().any(|name| grudge.involves(name));
+    (!is_with_addressee, grudge.holder != prompt.speaker.name)
+}
+
+impl Grudges {
+    /// The time of the oldest insult that is still resented at `now`.
+    pub fn remembered_since(&self, now: DateTime<Utc>) -> DateTime<Utc> {
+        now - TimeDelta::days(self.days.into())
+    }
+
+    /// What a line does about the speaker's quarrels, which `prompt` lists by relevance.
+    fn turn(&self, scene: &Scene, prompt: &Prompt, is_last: bool) -> Option<QuarrelTurn> {
+        let heard = scene.heard.as_ref().map(|heard| heard.id);
+        if heard.is_some() && heard == scene.quarrels.apology {
+            return Some(QuarrelTurn::Forgive);
+        }
+
+        let grudges = &prompt.quarrels.grudges;
+        let addressee = prompt.to.first()?;
+        let shared = grudges.partition_point(|grudge| grudge.involves(addressee));
+        if shared > 0 {
+            return self.turn_in_quarrel(scene, prompt, &grudges[..shared], is_last);
+        }
+
+        let dice = prompt.dice;
+        if prompt.purpose == Purpose::Open {
+            let is_cross = grudges.first()?.holder == scene.me.name;
+            let complains = is_cross && dice.chance("grudges/complain", self.bring_up);
+            return complains.then_some(QuarrelTurn::Complain);
+        }
+
+        // Two who have made up don't fall out again in the same conversation.
+        let is_reconciled = scene.quarrels.apology.is_some();
+        let may_start = prompt.order >= CONFRONTATION_LINES && !is_last && !is_reconciled;
+        (may_start && dice.chance("grudges/start", self.flare_up)).then_some(QuarrelTurn::Start)
+    }
+
+    /// What a line does about the `grudges` between its speaker and its addressee.
+    fn turn_in_quarrel(
+        &self,
+        scene: &Scene,
+        prompt: &Prompt,
+        grudges: &[Grudge],
+        is_last: bool,
+    ) -> Option<QuarrelTurn> {
+        let is_holder = grudges.iter().any(|grudge| grudge.holder == scene.me.name);
+        let is_offender = grudges.iter().any(|grudge| grudge.holder != scene.me.name);
+        let coldness = if is_holder {
+            QuarrelTurn::Sulk
+        } else {
+            QuarrelTurn::Guilt
+        };
+        if is_last {
+            return Some(coldness);
+        }
+
+        // An insult that has just been said is answered like any angry line.
+        let heard = scene.heard.as_ref().map(|heard| heard.id);
+        if grudges.iter().any(|grudge| Some(grudge.latest.id) == heard) {
+            return None;
+        }
+
+        let here = scene.conversation.id;
+        let latest = grudges.iter().map(|grudge| &grudge.latest);
+        let insulted_here = latest.filter(|insult| insult.conversation_id == here);
+        let insulted_at = insulted_here.map(|insult| insult.order).max();
+        let is_old = insulted_at.is_none();
+        let is_at_its_height = prompt.order <= insulted_at.unwrap_or(0) + CONFRONTATION_LINES;
+
+        let may_apologise = is_old && is_offender && prompt.order >= APOLOGY_FROM_LINE;
+        if may_apologise && prompt.dice.chance("grudges/apologise", self.make_up) {
+            Some(QuarrelTurn::Apologise)
+        } else if is_old && is_holder && prompt.order < CONFRONTATION_LINES {
+            Some(QuarrelTurn::Reproach)
+        } else if is_at_its_height {
+            Some(coldness)
+        } else {
+            let brings_up = prompt.dice.chance("grudges/bring up", self.bring_up);
+            brings_up.then_some(coldness)
+        }
+    }
+}

@@ -1,0 +1,132 @@
+//! Who is cross with whom, derived from the lines that characters have said to each other.
+//!
+//! An insult gives its addressee a grudge against its speaker. An apology by either of the two ends their quarrel. Both
+//! have heard these lines, so a character's quarrels hold nothing that it has not witnessed.
+
+use crate::treatment::{Conduct, Treatment};
+use chrono::{DateTime, Utc};
+use parlor_model::quarrel::{Grudge, Quarrel};
+use parlor_model::{ConversationId, ConversationKind, Message, MessageId, MessageKind, Name};
+use std::sync::Arc;
+
+/// With more quarrels than this, the one that changed longest ago is forgotten.
+const QUARRELS_MAX: usize = 256;
+
+/// A line that begins, continues or ends a quarrel.
+#[derive(Debug, Clone)]
+pub struct QuarrelLine {
+    message: Arc<Message>,
+    addressee: Name,
+    is_apology: bool,
+}
+
+impl QuarrelLine {
+    /// `None` unless one character insults or apologises to one other.
+    pub fn of(message: &Arc<Message>) -> Option<Self> {
+        let is_between_two = matches!(
+            message.conversation_kind,
+            ConversationKind::Duet | ConversationKind::Side
+        );
+        let [addressee] = message.to.as_slice() else {
+            return None;
+        };
+        if !is_between_two || message.kind != MessageKind::Line {
+            return None;
+        }
+
+        let conduct = Conduct::of_line(message);
+        let is_insult = conduct.treatment == Some(Treatment::Hostile);
+        (is_insult || conduct.is_apology).then(|| Self {
+            message: message.clone(),
+            addressee: addressee.clone(),
+            is_apology: conduct.is_apology,
+        })
+    }
+}
+
+/// The quarrels that a character has at the time of a step.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct SceneQuarrels {
+    /// The grudges that the character holds or has caused, the latest quarrel first.
+    pub grudges: Vec<Grudge>,
+    /// The line of the scene's conversation that ended a quarrel, if there is one.
+    pub apology: Option<MessageId>,
+}
+
+/// The latest quarrel of each pair of characters in a world, in the order in which they last changed.
+#[derive(Debug, Clone, Default)]
+pub struct QuarrelBook(Vec<Quarrel>);
+
+impl QuarrelBook {
+    /// Records a line. It is ignored unless it is newer than all the recorded lines of its pair, so recording a line
+    /// twice is harmless.
+    pub fn record(&mut self, line: QuarrelLine) {
+        let speaker = &line.message.from;
+        let found = self.0.iter().position(|quarrel| {
+            let mut grudges = quarrel.grudges.iter();
+            grudges.any(|grudge| grudge.involves(speaker) && grudge.involves(&line.addressee))
+        });
+        let known = found.map(|at| &self.0[at]);
+        let is_open = known.is_some_and(|quarrel| quarrel.apology.is_none());
+        let is_newer = known.is_none_or(|quarrel| is_after(&line.message, quarrel));
+        if !is_newer || (line.is_apology && !is_open) {
+            return;
+        }
+
+        let before = found.map(|at| self.0.remove(at)).filter(|_| is_open);
+        let mut grudges = before.map(|quarrel| quarrel.grudges).unwrap_or_default();
+        let mut apology = None;
+        if line.is_apology {
+            apology = Some(line.message);
+        } else if let Some(held) = grudges.iter_mut().find(|it| it.holder == line.addressee) {
+            held.latest = line.message;
+        } else {
+            grudges.push(Grudge {
+                holder: line.addressee,
+                insult: line.message.clone(),
+                latest: line.message,
+            });
+        }
+
+        if self.0.len() == QUARRELS_MAX {
+            self.0.remove(0);
+        }
+        self.0.push(Quarrel { grudges, apology });
+    }
+
+    /// The quarrels with the grudges that are not older than `since`, the latest first.
+    pub fn all(&self, since: DateTime<Utc>) -> Vec<Quarrel> {
+        let mut all: Vec<_> = self.0.iter().rev().cloned().collect();
+        all.retain_mut(|quarrel| {
+            let grudges = &mut quarrel.grudges;
+            grudges.retain(|grudge| grudge.latest.created_at >= since);
+            !grudges.is_empty()
+        });
+        all
+    }
+
+    /// The quarrels of `name`, who is in the conversation `here`. Grudges older than `since` are forgotten.
+    pub fn of(&self, name: &str, here: ConversationId, since: DateTime<Utc>) -> SceneQuarrels {
+        let mut own = SceneQuarrels::default();
+        for quarrel in self.0.iter().rev() {
+            let grudges = quarrel.grudges.iter();
+            let mut grudges =
+                grudges.filter(|grudge| grudge.involves(name) && grudge.latest.created_at >= since);
+            match &quarrel.apology {
+                None => own.grudges.extend(grudges.cloned()),
+                Some(apology) if apology.conversation_id == here && grudges.next().is_some() => {
+                    own.apology = Some(apology.id);
+                }
+                Some(_) => {}
+            }
+        }
+        own
+    }
+}
+
+/// True if a line was said after all the lines of a quarrel. Within a conversation, lines can have the same time.
+fn is_after(line: &Message, quarrel: &Quarrel) -> bool {
+    let insults = quarrel.grudges.iter().map(|grudge| &grudge.latest);
+    let mut lines = insults.chain(&quarrel.apology);
+    lines.all(|known| (known.created_at, known.order) < (line.created_at, line.order))
+}
