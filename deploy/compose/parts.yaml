@@ -47,8 +47,9 @@ services:
       PARLOR_STORE: ""
       PARLOR_STORE_PASSWORD_FILE: ""
     stop_signal: SIGINT
+    # It serves nothing that could be checked, but older versions of Compose fail `up --wait` without a check.
     healthcheck:
-      disable: true
+      test: ["CMD", "/parlor", "--version"]
 
   postgres:
     image: postgres:17-bookworm

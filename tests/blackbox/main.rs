@@ -108,6 +108,7 @@ mod visitors;
 mod webhooks;
 mod with_model;
 mod world_editor;
+mod world_pages;
 
 use serde_json::{Value, json};
 

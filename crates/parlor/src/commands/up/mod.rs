@@ -14,6 +14,7 @@ use parlor_console::render::Terminal;
 use parlor_dialect::llm::ProviderKeys;
 use parlor_gateway::auth::SignUp;
 use parlor_model::World;
+use parlor_model::world::Access;
 use parlor_server::addresses;
 use parlor_server::config::{Config, redact};
 use parlor_server::process::lifecycle::Lifecycle;
@@ -192,6 +193,9 @@ fn first_request(world: &World, address: SocketAddr, sign_up: SignUp) -> String 
         )
     } else if world.plot.mystery.is_some() {
         format!("  play       http://{address}/worlds/{}", world.name)
+    } else if world.access != Access::Open {
+        // Every request about such a world needs an account.
+        format!("  open       http://{address}/worlds/{}", world.name)
     } else if world.has_bots() {
         format!("  who is in  curl http://{address}/api/directory")
     } else if let Some(alias) = world.trigger.aliases.first() {
