@@ -20,6 +20,7 @@
 //! From format 18 on wanda has an imported chat with a hidden line, and a greeting that shows the time in her zone.
 //! From format 19 on xenia has made her chat a story, and a model has noticed a danger in the second of her two lines.
 //! From format 20 on yara has imported a chat of two lines without summaries.
+//! From format 21 on zelda's companions remember the lines that they said, and Hogwarts is in the middle of a match.
 
 use crate::with_model::text;
 use flate2::read::GzDecoder;
@@ -94,6 +95,9 @@ async fn opens_whole(dir: &TempDir, format: &str) {
     if number_of(format) >= 20 {
         yaras_import_stays_without_summaries(&api, dir).await;
     }
+    if number_of(format) >= 21 {
+        zeldas_companions_have_talked(&api).await;
+    }
     let said = fs::read_to_string(stored(&format!("{format}.friends.jsonl"))).unwrap();
     assert_eq!(
         ended(parlor(dir, "export --world friends")).await.well(),
@@ -124,6 +128,19 @@ async fn the_facts_and_moves_of_a_stored_world_are_there() {
     let journey = api.get("/api/characters/harry/journey").await.expect(200);
     let first = &journey["items"][0];
     assert_eq!(first["id"], "4cd84b5e-ca4e-5af3-99c8-ca65fd93acbb");
+}
+
+#[tokio::test]
+async fn the_storylines_of_a_stored_world_are_there() {
+    let dir = unpacked("format-21");
+    let up = "up hogwarts --quiet --no-start --listen=127.0.0.1:0";
+    let mut server = Server::start("format-21", parlor(&dir, up));
+    let api = server.ready().await.api().await;
+    let journey = api.get("/api/characters/draco/journey").await.expect(200);
+    let title = "Quidditch, Gryffindor against Slytherin";
+    let third = json!({ "title": title, "part": 3, "parts": 5 });
+    let mut moves = journey["items"].as_array().unwrap().iter();
+    assert!(moves.any(|made| made["storyline"] == third), "{journey}");
 }
 
 /// Format 8 copies the pending deliveries of webhooks. With this many, that takes long enough to be killed in it.
@@ -314,6 +331,14 @@ async fn yaras_import_stays_without_summaries(api: &Api, dir: &TempDir) {
     let store = rusqlite::Connection::open(dir.path().join("parlor.db")).unwrap();
     let count = "SELECT count(*) FROM session_lines WHERE changes ->> 'skips_summaries'";
     assert_eq!(store.query_row(count, [], |row| row.get(0)), Ok(2));
+}
+
+async fn zeldas_companions_have_talked(api: &Api) {
+    let zelda = signed_in(api, "zelda").await;
+    let listed = zelda.get(api, "/api/chatroom/conversations").await;
+    let first = &listed.expect(200)["items"][0];
+    assert_eq!(first["topic"], "the treasure under the floorboard");
+    assert_eq!(first["messages"][0]["from"], "Pip");
 }
 
 async fn nils_is_known(api: &Api) {
