@@ -613,3 +613,23 @@ async fn a_month_is_archived_and_put_back_on_sqlite() {
 async fn a_month_is_archived_and_put_back_on_postgres() {
     a_month_leaves_and_comes_back(Town::on_postgres().await).await;
 }
+
+#[tokio::test]
+async fn a_visitor_gets_samples_in_the_voices_of_the_worlds_templates() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut up = command(dir.path());
+    up.args(["up", "chatlings", "--listen=127.0.0.1:0"]);
+    let mut server = Server::start("parlor up", up);
+    let api = server.ready().await.api().await;
+
+    let mut openers = Vec::new();
+    for round in 0..2 {
+        let path = format!("/api/chatroom/sample?round={round}");
+        let sample = api.get(&path).await.expect(200);
+        let lines = sample["messages"].as_array().unwrap();
+        assert!(lines.len() >= 4, "{sample}");
+        assert_eq!(lines[0]["from"], sample["participants"][0]["name"]);
+        openers.push(lines[0]["from"].clone());
+    }
+    assert_ne!(openers[0], openers[1]);
+}

@@ -11,6 +11,7 @@ use parlor_ports::bots::BotApi;
 use parlor_ports::bundled_worlds::BundledWorlds;
 use parlor_ports::bus::Bus;
 use parlor_ports::chat::Chat;
+use parlor_ports::companions::CompanionSampler;
 use parlor_ports::completion::CharacterCompletion;
 use parlor_ports::director::Director;
 use parlor_ports::model_connector::ModelConnector;
@@ -51,6 +52,8 @@ pub struct GatewayOptions {
     pub bundled_worlds: Option<Arc<dyn BundledWorlds>>,
     /// Makes worlds and edits their files; `None` where that is not offered.
     pub world_editor: Option<Arc<dyn WorldEditor>>,
+    /// Makes up conversations of companions for visitors; `None` where that is not offered.
+    pub companion_sampler: Option<Arc<dyn CompanionSampler>>,
     /// Says which language models speak, and connects another.
     pub models: Arc<dyn ModelConnector>,
     pub store: Arc<dyn Store>,

@@ -84,6 +84,7 @@ pub(super) const RULES: &[(&str, Rule)] = &[
     ("GET /api/chatroom/conversations", SignedIn),
     ("GET /api/chatroom/moods", SignedIn),
     ("GET /api/chatroom/runaways", SignedIn),
+    ("GET /api/chatroom/sample", Public),
     ("GET /api/chatroom/unread", SignedIn),
     ("GET /api/conversations", Look),
     ("GET /api/conversations/{id}", Listen),

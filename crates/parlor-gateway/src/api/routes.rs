@@ -145,6 +145,7 @@ pub(crate) fn gateway() -> OpenApiRouter<AppState> {
         .routes(routes!(companions::generate))
         .routes(routes!(team::candidates, team::choose_first))
         .routes(routes!(team::choose_team))
+        .routes(routes!(companions::sample::sample_conversation))
         // Travel
         .routes(routes!(travel::states))
         .routes(routes!(travel::places))

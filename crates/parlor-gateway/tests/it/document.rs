@@ -276,6 +276,7 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/chatroom/conversations",
             "GET /api/chatroom/moods",
             "GET /api/chatroom/runaways",
+            "GET /api/chatroom/sample",
             "GET /api/chatroom/unread",
             "GET /api/conversations",
             "GET /api/conversations/{id}",
@@ -322,10 +323,10 @@ async fn every_route_of_the_api_is_documented() {
             "GET /api/worlds/{world}/knows",
             "GET /api/worlds/{world}/messages",
             "GET /api/worlds/{world}/moods",
-            "GET /api/worlds/{world}/quarrels",
             "GET /api/worlds/{world}/moves",
             "GET /api/worlds/{world}/places",
             "GET /api/worlds/{world}/players/{player}/facts",
+            "GET /api/worlds/{world}/quarrels",
             "GET /characters",
             "GET /characters/id/{id}",
             "GET /health",
@@ -492,6 +493,7 @@ async fn every_operation_answers_as_documented() {
             "/{creatureId}",
             "/generate",
             "/companions",
+            "/sample",
             "/team",
         ];
         let expected = ["/knock", "/guests", "/register", "/refresh", "/api/tokens", "/api/usage/people"].contains(&operation.path.as_str())

@@ -392,6 +392,7 @@ pub(crate) fn house_on(store: SqliteOptions) -> (Arc<House>, GatewayOptions) {
         chat_endpoint: true,
         rooms: None,
         bundled_worlds: None,
+        companion_sampler: None,
         world_editor: None,
         upstreams: Upstreams::default(),
         bots: house.clone(),

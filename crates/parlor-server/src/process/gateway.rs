@@ -5,6 +5,7 @@ use crate::ids::random_id;
 use crate::process::connector::LiveConnector;
 use crate::process::editor::LiveEditor;
 use crate::process::opening::WorldOpener;
+use crate::process::sampler::TemplateSampler;
 use crate::process::server::Server;
 use parlor_gateway::{Gateway, GatewayOptions, RequestLimits, Router, characters_router, serve};
 use parlor_ports::bundled_worlds::BundledWorlds;
@@ -107,6 +108,7 @@ impl Server {
             worlds: parts.runner.worlds().clone(),
             bundled_worlds: None,
             world_editor: None,
+            companion_sampler: Some(Arc::new(TemplateSampler::default())),
             models: Arc::new(LiveConnector {
                 slot: parts.models.clone(),
                 runner: parts.runner.clone(),

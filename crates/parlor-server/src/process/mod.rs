@@ -29,6 +29,7 @@ pub mod registry;
 pub mod resolve;
 mod role_keeper;
 mod runtime;
+mod sampler;
 pub mod schedule;
 pub mod server;
 pub mod steps;

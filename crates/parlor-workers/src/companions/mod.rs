@@ -5,6 +5,7 @@
 //! runs when: a run that was killed and resumed ends the same as an uninterrupted one.
 
 mod author;
+mod sample;
 pub mod schedule;
 mod topic_cache;
 mod words;

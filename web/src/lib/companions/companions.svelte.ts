@@ -46,6 +46,11 @@ export async function fetchCandidates(world: string): Promise<readonly Candidate
   return (await ask(client.GET('/api/chatroom/companions', { params: { query: { world } } }))).items;
 }
 
+/** A made-up conversation, for people who have no companions yet. Each `round` gives another. */
+export function fetchSample(world: string, round: number): Promise<CompanionConversation> {
+  return ask(client.GET('/api/chatroom/sample', { params: { query: { world, round } } }));
+}
+
 export class Companions {
   conversations = $state.raw<readonly CompanionConversation[]>([]);
   runaways = $state.raw<readonly Runaway[]>([]);

@@ -3,7 +3,6 @@ import { BODIES, EARS, HUES, looksOf, PATTERNS, SHADES, WEARS } from './avatar';
 import type { CompanionConversation } from './companions.svelte';
 import { markOf, marksFor, noteAlike } from './marks.svelte';
 import { Playback, READING_MS_MAX, READING_MS_MIN, readingMs, TYPING_MS } from './playback.svelte';
-import { sampleOf } from './sample';
 import { week, weekInWords } from './week';
 
 const conversation = (texts: string[]): CompanionConversation =>
@@ -108,19 +107,5 @@ describe('several companions of one kind', () => {
   it('are marked, but the only one of its kind is not', () => {
     noteAlike(['pip', 'pip', 'ember'].map((character, at) => ({ character, creatureId: `${at}` })));
     expect(['0', '1', '2'].map((id) => markOf(id) !== null)).toEqual([true, true, false]);
-  });
-});
-
-describe('the sample of a nest', () => {
-  const kind = (name: string, likes: string[], dislikes: string[]) => ({ character: name.toLowerCase(), name, about: '', likes, dislikes });
-
-  it('is a quarrel over what one likes and another does not', () => {
-    const sample = sampleOf('w', [kind('Pip', ['film', 'music'], []), kind('Lull', ['music'], []), kind('Quill', [], ['music'])], 0);
-    expect(sample).toMatchObject({ topic: 'music', conflict: true, participants: [{ name: 'Pip' }, { name: 'Quill', moodAfter: 'unhappy' }, { name: 'Lull' }] });
-  });
-
-  it('needs only two kinds, even without likes, and is null with fewer', () => {
-    expect(sampleOf('w', [kind('A', [], []), kind('B', [], [])], 3)?.messages).toHaveLength(3);
-    expect([sampleOf('w', [kind('A', [], [])], 0), sampleOf('w', [], 0)]).toEqual([null, null]);
   });
 });

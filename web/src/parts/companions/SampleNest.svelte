@@ -2,9 +2,8 @@
   import { untrack } from 'svelte';
   import type { World } from '../../lib/api/client';
   import { describeError } from '../../lib/api/plain';
-  import { fetchCandidates, type Candidate } from '../../lib/companions/companions.svelte';
+  import { fetchSample, type CompanionConversation } from '../../lib/companions/companions.svelte';
   import { Playback } from '../../lib/companions/playback.svelte';
-  import { sampleOf } from '../../lib/companions/sample';
   import { theme } from '../../lib/theme.svelte';
   import Later from '../Later.svelte';
   import StageAndColumn from '../world/StageAndColumn.svelte';
@@ -17,22 +16,36 @@
   /** How long a sample's outcome is shown before the next one starts. */
   const BETWEEN_MS = 7_000;
   const RETRY_MS = 3_000;
+  /** A visit begins with one of this many samples. */
+  const FIRST_ROUNDS = 1_000;
   const loadSheet = () => import('./MoveInSheet.svelte');
 
-  let kinds = $state.raw<readonly Candidate[] | null>(null);
+  let conversation = $state.raw<CompanionConversation | null>(null);
   let failure = $state<string | null>(null);
-  let round = $state(0);
+  let round = $state(Math.floor(Math.random() * FIRST_ROUNDS));
   let opened = $state<'new' | 'known' | null>(null);
 
-  const conversation = $derived(kinds && sampleOf(world.name, kinds, round));
+  const name = $derived(world.name);
   const playback = $derived(conversation && new Playback(conversation, () => undefined));
 
   $effect(() => {
-    if (kinds !== null) return;
-    const load = (): void => void fetchCandidates(world.name).then((all) => (kinds = all), (error: unknown) => (failure = describeError(error)));
-    load();
-    const timer = setInterval(load, RETRY_MS);
-    return () => clearInterval(timer);
+    const wanted = { name, round };
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isCurrent = true;
+    async function load(): Promise<void> {
+      try {
+        const sample = await fetchSample(wanted.name, wanted.round);
+        if (isCurrent) conversation = sample;
+      } catch (error) {
+        failure = describeError(error);
+        if (isCurrent) timer = setTimeout(load, RETRY_MS);
+      }
+    }
+    void load();
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
   });
   $effect(() => {
     const played = playback;
@@ -60,7 +73,7 @@
       {#if playback}
         <Player {playback}>{#snippet about()}A made-up sample{/snippet}</Player>
       {:else}
-        <p class="soft waiting" role="status">{kinds ? '' : (failure ?? 'One moment …')}</p>
+        <p class="soft waiting" role="status">{failure ?? 'One moment …'}</p>
       {/if}
     </div>
   {/snippet}

@@ -4,9 +4,10 @@ use chrono::{DateTime, Utc};
 use parlor_engine::companions::CompanionRules;
 use parlor_engine::settings::friendship::Friendship;
 use parlor_engine::settings::runaway::Runaway as Rule;
-use parlor_model::{Companion, Household, Message, Mood as ModelMood, Tie};
+use parlor_model::{Companion, Household, Message, Mood as ModelMood, Slug, Tie};
 use parlor_ports::companions::{
-    ConversationParticipant, ConversationRecord, MoodPoint, Notice, RecoveryRecord, RunawayRecord,
+    BulkConversation, ConversationParticipant, ConversationRecord, MoodPoint, Notice,
+    RecoveryRecord, RunawayRecord,
 };
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -75,6 +76,31 @@ impl Talk {
             read_at: record.read_at,
             participants: participants.map(TalkPerson::of).collect(),
             messages: record.messages.into_iter().map(TalkLine::of).collect(),
+        }
+    }
+
+    /// A conversation that is not stored, and so earns nobody any coins.
+    pub(crate) fn made_up(sample: BulkConversation, world: &Slug, now: DateTime<Utc>) -> Self {
+        let participants = sample.participants;
+        let messages = (1_u32..).zip(sample.lines).map(|(order, line)| TalkLine {
+            id: Uuid::new_v5(&sample.id.0, &order.to_be_bytes()),
+            order,
+            from: participants[line.speaker].name.clone(),
+            to: vec![participants[line.to].name.clone()],
+            text: line.text,
+            sentiment: line.sentiment,
+        });
+        Self {
+            id: sample.id.0,
+            world: world.to_string(),
+            topic: sample.topic,
+            about: sample.details.about,
+            conflict: sample.details.conflict,
+            coins: 0,
+            created_at: now,
+            read_at: None,
+            messages: messages.collect(),
+            participants: participants.into_iter().map(TalkPerson::of).collect(),
         }
     }
 }

@@ -2,6 +2,7 @@
 //! anybody else's is reported as not found.
 
 pub(crate) mod json;
+pub(crate) mod sample;
 pub(crate) mod team;
 
 use super::{cursor, limit};
