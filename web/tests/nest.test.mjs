@@ -32,7 +32,7 @@ async function touchy() {
     ['odds = { easy = 0.8, normal = 0.5, hard = 0.2 }', 'odds = { easy = 1.0, normal = 0.0, hard = 1.0 }'],
     ['hard = 50 }', 'hard = 40 }'],
     ['chance = 0.05', 'chance = 0.0'],
-    ['unhappy = 0.4 ', 'unhappy = 0.0 '],
+    ['unhappy = 0.25 ', 'unhappy = 0.0 '],
     // Once a year, so that nobody talks by themselves but newcomers.
     ['["0 6 * * *", "0 18 * * *"]', '["0 0 1 1 *"]'],
   ];

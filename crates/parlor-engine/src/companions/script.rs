@@ -135,6 +135,8 @@ fn follows_well(reaction: SpeechAct, earlier: &[Cue]) -> bool {
     let mut acts = earlier.iter().rev().map(|cue| cue.act);
     match acts.next() {
         Some(SpeechAct::Missing | SpeechAct::Friend | SpeechAct::Rival | SpeechAct::Again) => false,
+        // A yes after an objection would sound as if it came from the one who was contradicted.
+        Some(SpeechAct::Disagree) if reaction == SpeechAct::Agree => false,
         Some(SpeechAct::Disagree) if reaction == SpeechAct::Disagree => {
             acts.next() != Some(reaction)
         }

@@ -5,7 +5,7 @@ use parlor_dialect::registry;
 use parlor_dialect::template::{Phrasebook, Templates};
 use parlor_engine::companions::{CompanionRules, newcomers};
 use parlor_model::{AccountId, Clock, Dice, ManualClock, Mood, SpeechAct, World};
-use parlor_ports::companions::{CompanionRunStore, Companions, NewCompanionRun};
+use parlor_ports::companions::{CompanionRunStore, NewCompanionRun};
 use parlor_ports::dialect::{PhraseRequest, Phrasing};
 use parlor_ports::store::StoreAdmin;
 use parlor_sandbox::Scenario;
@@ -297,6 +297,12 @@ async fn a_first_week_begins_safely_and_is_spoken_in_own_voices_without_repeats(
         "Interesting perspective",
         "Not sure how I feel about this",
     ] {
-        assert!(heard.contains(required), "{required}");
+        // One speaker has the line as it is, and another adds to it.
+        let mut texts = templates.iter().map(|(_, text)| text);
+        assert!(texts.any(|text| text == required), "{required}");
+        assert!(
+            heard.iter().any(|text| text.starts_with(required)),
+            "{required}"
+        );
     }
 }
