@@ -127,10 +127,7 @@ async fn a_scripted_friend_quotes_the_insult_after_a_crash_and_tells_a_person() 
     let ann = Guest::up(&couch.api, "Ann").await;
     let chat = OwnTalk::begin(&couch.api, &ann, "session", "rachel", json!({})).await;
     let answer = chat.say("What do you think of Ross?").await.to_string();
-    assert!(
-        answer.contains("cross with Ross") || answer.contains("Don't get me started"),
-        "{answer}"
-    );
+    assert!(answer.contains(INSULT), "{answer}");
 
     let lines = couch.talk(json!({ "from": "rachel", "to": "ross" })).await;
     let first = lines[0]["text"].as_str().unwrap();

@@ -25,6 +25,16 @@ pub(crate) fn addressees(prompt: &Prompt) -> Option<Cow<'_, str>> {
     }
 }
 
+/// Prepares text for use inside double quotes: shortens it and makes its own quotes single.
+pub(crate) fn in_quotes(text: &str) -> Cow<'_, str> {
+    let bare = text.trim().trim_end_matches([',', ';', ':']);
+    if bare.contains(['"', '“', '”']) || bare.chars().nth(QUOTE_CHARS_MAX).is_some() {
+        Cow::Owned(shorten(bare, QUOTE_CHARS_MAX).replace(['"', '“', '”'], "'"))
+    } else {
+        Cow::Borrowed(bare)
+    }
+}
+
 /// Prepares text for use inside a sentence: removes its trailing punctuation, and shortens it.
 pub(crate) fn in_a_sentence(text: &str) -> Cow<'_, str> {
     let bare = text.trim().trim_end_matches(['.', ',', ';', ':', '!', '?']);

@@ -4,6 +4,16 @@ use crate::conversation::Message;
 use crate::name::Name;
 use std::sync::Arc;
 
+/// Sentences that always begin a quarrel. A model that is to lose its temper is asked to use one, because most of the
+/// insults that it invents are not recognised.
+pub const OUTBURSTS: [&str; 5] = [
+    "How dare you!",
+    "Shame on you!",
+    "I've had enough of you!",
+    "I'm so mad at you!",
+    "Who do you think you are?",
+];
+
 /// One character's resentment of something that another has said to them.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Grudge {
@@ -59,4 +69,11 @@ pub struct PromptQuarrels {
     /// The grudges that the speaker holds or has caused. The one that `turn` is about comes first.
     pub grudges: Vec<Grudge>,
     pub turn: Option<QuarrelTurn>,
+}
+
+impl PromptQuarrels {
+    /// The speaker's grudge against another character (display name).
+    pub fn against(&self, other: &str) -> Option<&Grudge> {
+        self.grudges.iter().find(|grudge| grudge.against() == other)
+    }
 }

@@ -20,6 +20,7 @@ mod points;
 mod told;
 
 use crate::grammar::{CueId, CueIndex, Grammar};
+use crate::phrases::in_quotes;
 use async_trait::async_trait;
 use clauses::{NamesAround, TypedClause, text_of, words_of};
 use foldhash::{HashMap, HashSet};
@@ -218,6 +219,11 @@ impl AnswerBook {
     fn answer(&self, point: &LinePoint, prompt: &Prompt, name: Option<&str>) -> Option<String> {
         let mut values = self.values(prompt, name);
         values.extend(point.given.clone());
+        if let Some((_, other)) = &point.given
+            && let Some(grudge) = prompt.quarrels.against(other)
+        {
+            values.push(("recalled", in_quotes(&grudge.insult.text).into_owned()));
+        }
         let values: Vec<_> = values.iter().map(|(it, words)| (*it, &**words)).collect();
 
         let mut roll = prompt.dice.roll(&format!("answers/{}", point.question));

@@ -2,9 +2,8 @@
 
 use super::Grammar;
 use super::words::{keyword_of, noun_of};
-use crate::phrases::{QUOTE_CHARS_MAX, addressees, heard, in_a_sentence};
+use crate::phrases::{addressees, heard, in_a_sentence, in_quotes};
 use parlor_model::dice::Roll;
-use parlor_model::text::shorten;
 use parlor_model::{Message, Name, Prompt, PromptLine, Purpose};
 use std::borrow::Cow;
 
@@ -182,15 +181,5 @@ impl<'a> Facts<'a> {
         let others = here.chain(&self.grammar.cast).chain(spoke);
         let all = std::iter::once(&prompt.speaker.name).chain(others);
         all.map(Name::as_str).collect()
-    }
-}
-
-/// Prepares text for use inside double quotes: shortens it and makes its own quotes single.
-fn in_quotes(text: &str) -> Cow<'_, str> {
-    let bare = text.trim().trim_end_matches([',', ';', ':']);
-    if bare.contains(['"', '“', '”']) || bare.chars().nth(QUOTE_CHARS_MAX).is_some() {
-        Cow::Owned(shorten(bare, QUOTE_CHARS_MAX).replace(['"', '“', '”'], "'"))
-    } else {
-        Cow::Borrowed(bare)
     }
 }

@@ -72,9 +72,16 @@ pub(crate) fn load_with(
         needs_sessions: false,
     };
     let vocabulary = Vocabulary {
-        mechanics: ["exchange_limit", "gossip", "aside", "travel", "rooms"]
-            .map(any)
-            .into(),
+        mechanics: [
+            "exchange_limit",
+            "gossip",
+            "grudges",
+            "aside",
+            "travel",
+            "rooms",
+        ]
+        .map(any)
+        .into(),
         dialects: registry::vocabulary(),
         ..Vocabulary::default()
     };

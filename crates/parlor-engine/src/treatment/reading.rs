@@ -23,6 +23,8 @@ struct Sentence {
     is_understood: bool,
     /// It may address someone by a name that isn't the listener's.
     calls_others: bool,
+    /// The index of its last clause that is neither understood nor a name.
+    last_unknown: Option<usize>,
     /// The languages in which it is conditional, and so could mean anybody.
     conditional: Bits,
 }
@@ -41,6 +43,7 @@ impl LineReading {
         let nothing = Sentence {
             is_understood: true,
             calls_others: false,
+            last_unknown: None,
             conditional: 0,
         };
         let count = line.clauses.last().map_or(0, |clause| clause.sentence + 1);
@@ -66,6 +69,9 @@ impl LineReading {
             }
             sentence.is_understood &= is_understood;
             sentence.calls_others |= clause.may_be_name && !is_understood;
+            if !is_understood && !clause.may_be_name {
+                sentence.last_unknown = Some(index);
+            }
         }
 
         let found = findings.iter().fold(0, |bits, found| bits | found.language);
@@ -98,20 +104,22 @@ impl LineReading {
         })
     }
 
-    /// True if the line has an apology that is neither a question ("Sorry, what?") nor followed by an excuse ("Sorry,
-    /// but no").
+    /// True if the line has an apology whose sentence is no question ("Sorry, what?"), has no excuse ("Sorry, but no"),
+    /// and goes on with nothing unknown ("Sorry, I didn't know that you were the Queen").
     pub(super) fn has_apology(&self, line: &TokenizedLine, languages: &Languages) -> bool {
         let findings = self.findings.iter();
         let mut apologies = findings.filter(|found| found.meaning == PatternMeaning::Apology);
         apologies.any(|found| {
+            let sentence = self.sentences[found.sentence];
             let first = &line.clauses[found.clause];
             let mut backwards = line.clauses.iter().rev();
             let last = backwards.find(|clause| clause.sentence == found.sentence);
             let last = last.unwrap_or(first);
 
-            // The first word is skipped, because "But I'm sorry" is no excuse.
-            let rest = &line.words[first.words.start + 1..last.words.end];
-            !last.ends_question && !languages.have_excuse(rest, found.language)
+            let words = &line.words[first.words.start..last.words.end];
+            !last.ends_question
+                && sentence.last_unknown.is_none_or(|at| at < found.clause)
+                && !languages.have_excuse(words, found.language)
         })
     }
 

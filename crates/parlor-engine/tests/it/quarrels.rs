@@ -4,7 +4,7 @@ use crate::stage::{FRIENDS, Stage, now, world};
 use chrono::{DateTime, TimeDelta, Utc};
 use parlor_engine::quarrels::{QuarrelBook, QuarrelLine};
 use parlor_engine::{Decision, WordSource};
-use parlor_model::quarrel::QuarrelTurn;
+use parlor_model::quarrel::{OUTBURSTS, QuarrelTurn};
 use parlor_model::{
     ConversationId, ConversationKind, Message, MessageId, MessageKind, SpeakerRole,
 };
@@ -83,12 +83,29 @@ fn each_of_two_resents_the_first_insult_and_nobody_else_is_involved() {
 }
 
 #[test]
+fn an_insult_or_an_outburst_begins_a_quarrel() {
+    let insults = [
+        "You're a pompous, insufferable know-it-all, and nobody can stand you.",
+        "You're a spoiled brat who has never worked a day in her life.",
+        "You're a terrible actor and a worse friend.",
+    ];
+    let outbursts = OUTBURSTS.map(|words| format!("You have the depth of a teaspoon. {words}"));
+    let outbursts = outbursts.iter().map(String::as_str);
+    for text in insults.into_iter().chain(outbursts) {
+        assert!(begins_quarrel(text), "{text}");
+    }
+    assert!(!begins_quarrel("That was a terrible film."));
+}
+
+#[test]
 fn only_a_plain_apology_ends_a_quarrel() {
     for apology in [
         "I'm sorry, Joey. Can we be friends again?",
         "Look, I was wrong about the sandwich.",
         "You are wonderful, and I apologise.",
-        "But I'm sorry.",
+        "I'm sorry I ate your sandwich, Joe.",
+        "About yesterday, I'm sorry, that was out of line.",
+        "Okay, I was a jerk. Can we be friends again?",
         "I forgive you.",
         "Es tut mir leid, Joey.",
         "Lo siento mucho.",
@@ -103,6 +120,12 @@ fn only_a_plain_apology_ends_a_quarrel() {
         "Sorry, but you started it.",
         "I'm sorry if you feel that way.",
         "Sorry, not sorry.",
+        "I'm sorry you feel that way.",
+        "I'm sorry that you're too sensitive to take a joke.",
+        "I'm sorry, I didn't realize I was talking to the Queen of England.",
+        "I'm sorry your cat died.",
+        "Sorry I'm late, the subway was a mess.",
+        "I'm sorry, I have nothing to say to you.",
         "I'm sorry. You are an idiot.",
         "Rachel said \"I'm sorry\" to me.",
         "Tut mir leid, aber das war deine Schuld.",

@@ -53,7 +53,7 @@ pub const SHARED_QUESTIONS: [(&str, &str); 81] = [
     ("really", "Really? Are you sure?"),
     ("more", "Tell me more, or another question about what the character has just said."),
     ("opinion", "What do you think of #other#? The key about-SLUG answers this for one character."),
-    ("cross-with", "Used instead of opinion and about-SLUG while the character holds a grudge against #other#."),
+    ("cross-with", "Used instead of opinion and about-SLUG while the character holds a grudge against #other#. #recalled# is the insult."),
     ("about-me", "What do you think of me? Can we be friends?"),
     ("thanks", "Thank you."),
     ("sorry", "An apology."),
@@ -190,28 +190,30 @@ impl ScriptedAnswers {
     }
 
     /// What a character's own answers say about their life, the most important first. Each entry is a subject and the
-    /// answers on it. The subject of one of the world's own questions is its first phrase, in quotation marks.
+    /// answers on it.
     pub fn life_of(&self, me: &Character) -> Vec<String> {
-        let table = self.by_character.get(&me.slug);
-        let Some(table) = table.filter(|_| me.origin == Origin::World) else {
-            return Vec::new();
-        };
-
-        let keys = table.0.keys().map(String::as_str);
+        let table = self.by_character.get(&me.slug).into_iter();
+        let keys = table.flat_map(|table| table.0.keys()).map(String::as_str);
         let others = keys.filter(|key| key.starts_with(ABOUT) && *key != "about-me");
-        let shared = LIFE_QUESTIONS.into_iter().chain(others);
-        let shared = shared.map(|key| (key, key.replace('-', " ")));
-        let own = self
-            .questions
-            .iter()
-            .filter_map(|(key, phrases)| Some((key.as_str(), format!("\"{}\"", phrases.first()?))));
+        let keys = LIFE_QUESTIONS.into_iter().chain(others);
+        keys.filter_map(|key| self.entry(key, &key.replace('-', " "), me))
+            .collect()
+    }
 
-        let entries = shared.chain(own).filter_map(|(key, subject)| {
-            let answers = table.to(key).iter();
-            let answers: Vec<_> = answers.filter_map(|text| fixed_words(text, me)).collect();
-            (!answers.is_empty()).then(|| format!("{subject}: {}", answers.join(" ")))
+    /// A character's answers to the world's own questions, each after the first phrase that asks it.
+    pub fn replies_of(&self, me: &Character) -> Vec<String> {
+        let questions = self.questions.iter();
+        let entries = questions.filter_map(|(key, phrases)| {
+            self.entry(key, &format!("to \"… {} …\"", phrases.first()?), me)
         });
         entries.collect()
+    }
+
+    /// A character's own answers to a question, after a label. `None` if none of them has fixed words.
+    fn entry(&self, question: &str, label: &str, me: &Character) -> Option<String> {
+        let answers = self.own(question, me).iter();
+        let answers: Vec<_> = answers.filter_map(|text| fixed_words(text, me)).collect();
+        (!answers.is_empty()).then(|| format!("{label}: {}", answers.join(" ")))
     }
 
     /// True if the world has an answer that this character may give.

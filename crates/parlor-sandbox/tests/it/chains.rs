@@ -92,13 +92,19 @@ fn friends() -> Scenario {
     Scenario::bundled("friends").unwrap()
 }
 
+/// The Friends with conversations that don't affect each other. With grudges, the words of one depend on how far the
+/// others have got, which chains change.
+fn independent_friends() -> Scenario {
+    friends().without("grudges")
+}
+
 #[tokio::test]
 async fn chains_of_any_length_say_the_same_words_with_fewer_envelopes() {
-    let remarks_on_all = friends().with(|file| {
+    let remarks_on_all = independent_friends().with(|file| {
         let aside = file["mechanics"]["aside"].as_table_mut().unwrap();
         aside.insert("all".into(), true.into());
     });
-    for scenario in [friends(), remarks_on_all] {
+    for scenario in [independent_friends(), remarks_on_all] {
         let mut by_bus = Cafe::new(&scenario, Duration::ZERO).await;
         let all = by_bus.finish(1).await;
         let expected = by_bus.said().await;
@@ -131,9 +137,9 @@ async fn nobody_speaks_for_a_character_of_another_process() {
 
 #[tokio::test]
 async fn a_chain_that_is_delivered_twice_is_written_once() {
-    let mut once = Cafe::new(&friends(), Duration::ZERO).await;
+    let mut once = Cafe::new(&independent_friends(), Duration::ZERO).await;
     once.finish(1).await;
-    let mut cafe = Cafe::new(&friends(), Duration::ZERO).await;
+    let mut cafe = Cafe::new(&independent_friends(), Duration::ZERO).await;
     cafe.runner.local_cast.add_all(&cafe.world);
     // Once within the same batch, and once after it.
     cafe.waiting = [cafe.waiting.clone(), cafe.waiting.clone()].concat();

@@ -434,9 +434,7 @@ impl<'a> HeardLine<'a> {
     }
 
     fn opinion(&self, other: String) -> LinePoint {
-        let mut grudges = self.prompt.quarrels.grudges.iter();
-        let is_cross = grudges.any(|grudge| grudge.against().as_str() == other);
-        if is_cross && self.has("cross-with") {
+        if self.prompt.quarrels.against(&other).is_some() && self.has("cross-with") {
             return LinePoint::with("cross-with", "other", other);
         }
 
