@@ -541,6 +541,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/chatroom/sample": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A made-up conversation
+         * @description It follows the world's rules and templates, but belongs to nobody and is not stored.
+         */
+        get: operations["sample_conversation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/chatroom/team": {
         parameters: {
             query?: never;
@@ -2145,6 +2165,27 @@ export interface paths {
          * @description The player still knows it if a character has told them too. Needs a backend's key or an administrator.
          */
         delete: operations["withdraw_player_fact"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/worlds/{world}/quarrels": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who is cross with whom
+         * @description The latest quarrel of each pair of characters, at most 24. Those that last come first, and then the most recent. The
+         *     list is empty in a world without `[mechanics.grudges]`.
+         */
+        get: operations["world_quarrels"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -6453,6 +6494,8 @@ export interface components {
                 slugs: string[];
                 /** @description `sent` (on the way) or `arrived`. */
                 state: string;
+                /** @description The storyline of which the scene is a part; left out if it stands alone. */
+                storyline?: components["schemas"]["StorylinePart"];
                 /** @description To where (display name). */
                 to: string;
                 /** @description Slug of `to`. */
@@ -6530,6 +6573,8 @@ export interface components {
                 travelling: string[];
                 /** @description True while a running process handles arrivals. */
                 up: boolean;
+                /** @description The slug of the place that is passed on the way here and back; left out if the way is direct. */
+                via?: string;
                 /**
                  * Format: int64
                  * @description Messages that wait there; null while the bus can't be asked.
@@ -6586,6 +6631,19 @@ export interface components {
                 sentiment: number;
                 /** @description The words. */
                 text: string;
+            }[];
+            /** @description Pass it as `cursor` to get the next page; null on the last page. */
+            nextCursor: string | null;
+        };
+        /** @description One page of a list. */
+        List_Quarrel: {
+            /** @description The items. */
+            items: {
+                apology: components["schemas"]["Message"] | null;
+                /** @description The first insult by one of them, or by each, oldest first. Its addressee holds a grudge against its speaker. */
+                insults: components["schemas"]["Message"][];
+                /** @description What they were talking about at the time of the first of these. */
+                topic: string | null;
             }[];
             /** @description Pass it as `cursor` to get the next page; null on the last page. */
             nextCursor: string | null;
@@ -7133,6 +7191,8 @@ export interface components {
             slugs: string[];
             /** @description `sent` (on the way) or `arrived`. */
             state: string;
+            /** @description The storyline of which the scene is a part; left out if it stands alone. */
+            storyline?: components["schemas"]["StorylinePart"];
             /** @description To where (display name). */
             to: string;
             /** @description Slug of `to`. */
@@ -7343,6 +7403,10 @@ export interface components {
             callsPerHour: number | null;
             /** @description False where roles run apart, or the run is recorded. */
             canSwitch: boolean;
+            /** @description The models that it uses. Where roles run apart, they may differ from the model that answers people. */
+            model: string | null;
+            /** @description Some characters speak scripted lines all the same. */
+            partlyScripted: boolean;
             /** @description Conversations that begin because somebody watches are scripted all the same. */
             scriptedWhenWatched: boolean;
             /** @description It uses the model. */
@@ -7548,6 +7612,8 @@ export interface components {
             travelling: string[];
             /** @description True while a running process handles arrivals. */
             up: boolean;
+            /** @description The slug of the place that is passed on the way here and back; left out if the way is direct. */
+            via?: string;
             /**
              * Format: int64
              * @description Messages that wait there; null while the bus can't be asked.
@@ -7792,6 +7858,14 @@ export interface components {
              *     `key` are left out, the one that is kept for this address is used.
              */
             workspace?: string | null;
+        };
+        /** @description The latest quarrel between two characters. */
+        Quarrel: {
+            apology: components["schemas"]["Message"] | null;
+            /** @description The first insult by one of them, or by each, oldest first. Its addressee holds a grudge against its speaker. */
+            insults: components["schemas"]["Message"][];
+            /** @description What they were talking about at the time of the first of these. */
+            topic: string | null;
         };
         /**
          * @description Whether all dependencies are available.
@@ -8625,6 +8699,21 @@ export interface components {
              * @description Null for PostgreSQL without the setting `store_capacity_bytes`.
              */
             freeBytes: number | null;
+        };
+        /** @description Where a scene stands in a storyline. All its parts have the same `group`. */
+        StorylinePart: {
+            /**
+             * Format: int32
+             * @description The number of this part, from 1.
+             */
+            part: number;
+            /**
+             * Format: int32
+             * @description How many parts the storyline has.
+             */
+            parts: number;
+            /** @description The storyline's title. */
+            title: string;
         };
         /** @description The calls for summaries, and what they take. */
         SummaryEstimate: {
@@ -12429,6 +12518,76 @@ export interface operations {
                 };
             };
             /** @description `no_companions`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    sample_conversation: {
+        parameters: {
+            query?: {
+                /** @description Slug of the world. Defaults to the first world with companions. */
+                world?: string;
+                /** @description Each number gives another conversation. Defaults to 0. */
+                round?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Talk"];
+                };
+            };
+            /** @description `invalid_query`, `unknown_field` */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `no_sample`, `no_companions`, `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
@@ -20873,6 +21032,86 @@ export interface operations {
                 };
             };
             /** @description `unknown_world`, `unknown_player`, `unknown_world` */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_host`: the server is not known under the name in the `Host` header */
+            421: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `internal` */
+            500: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unavailable`: a service behind the server is down; `retry-after` says when to try again */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+        };
+    };
+    world_quarrels: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Slug of the world.
+                 * @example friends
+                 */
+                world: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Success. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["List_Quarrel"];
+                };
+            };
+            /** @description `invalid_token`, `sign_in_required` */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `not_admin` */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description `unknown_world` */
             404: {
                 headers: {
                     [name: string]: unknown;
