@@ -57,12 +57,20 @@ export function greetingsOf(talk: AnyTalk, { character, world }: Company): Galle
   return first?.world === world.name ? first.greetings : [];
 }
 
+/** True if an answer in a chat is slow because no process runs that would write it. */
+export function isUnattended(talk: AnyTalk, { name, world, character }: Company): boolean {
+  if (talk.trouble === null || talk.troubleState !== 'slow' || !character || world?.talk !== 'chat') return false;
+  return casts.of(world.name)?.find((one) => one.name === name)?.present === false;
+}
+
 /** The talk's status, as a sentence. */
-export function standing(talk: AnyTalk, { name }: Company): string {
+export function standing(talk: AnyTalk, company: Company): string {
+  const { name } = company;
   if (talk.state === 'ended') return '';
   if (talk.state === 'lost') return 'The server can’t be reached; trying again';
   if (talk.state === 'connecting') return 'Coming to the table';
   if (talk instanceof ChatTalk) {
+    if (isUnattended(talk, company)) return `${name} is away just now`;
     if (talk.state === 'idle') return `${name} is here: say something`;
     return `${name} is ${talk.typing?.text || talk.rewriting?.text ? 'talking' : talk.isBusy ? 'looking for words' : 'at the table'}`;
   }

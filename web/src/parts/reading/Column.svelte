@@ -7,6 +7,7 @@
   import type { Passage, Reader } from '../../lib/reading/reader.svelte';
   import { to } from '../../lib/route';
   import { sized } from '../../lib/size';
+  import { worlds } from '../../lib/worlds.svelte';
   import Later from '../Later.svelte';
   import ConnectButton from '../model/ConnectButton.svelte';
   import PauseButton from '../world/PauseButton.svelte';
@@ -28,6 +29,9 @@
   /** Within this distance of the end counts as being at the end. */
   const NEAR_PX = 48;
 
+  /** Roles can come and go, and with them characters and models. */
+  const REFRESH_MS = 30_000;
+
   const ownLifeSwitch = () => import('../model/OwnLifeSwitch.svelte');
 
   let list: HTMLElement | undefined = $state();
@@ -39,6 +43,11 @@
   $effect(() => {
     const holds = isHeld || isBack || world.paused;
     untrack(() => reader.hold(holds));
+  });
+
+  $effect(() => {
+    const timer = setInterval(() => document.hidden || void worlds.refresh(), REFRESH_MS);
+    return () => clearInterval(timer);
   });
 
   function toEnd(): void {

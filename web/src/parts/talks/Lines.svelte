@@ -4,7 +4,8 @@
   import { clock } from '../../lib/clock.svelte';
   import { fullTime, moment } from '../../lib/format';
   import { router } from '../../lib/router.svelte';
-  import type { AnyTalk, Company } from '../../lib/talks/company';
+  import { casts } from '../../lib/casts.svelte';
+  import { type AnyTalk, type Company, isUnattended } from '../../lib/talks/company';
   import { anchorOf, audienceInShort, lineOfHash, type TalkLine } from '../../lib/talks/lines';
   import { helpBelow } from '../../lib/talks/notes';
   import { asBegun } from '../../lib/talks/overtaking';
@@ -33,6 +34,7 @@
   const DAY_MS = 86_400_000;
   /** The states that the operator can end in *Connect a model*. */
   const FOR_THE_OPERATOR = new Set(['bad_key', 'unknown_model', 'no_credit', 'bad_request', 'out_of_budget']);
+  const UNATTENDED = 'The part of the server that writes answers is not running. Your line is kept, and is answered when it is back.';
 
   const loadPrompt = () => import('./PromptSheet.svelte');
 
@@ -55,6 +57,10 @@
     : last?.isTruncated && !talk.isBusy && talk.unsent.length === 0 ? { words: 'The answer was cut off at its length limit, or by the provider.', state: 'cut_off' }
     : null,
   );
+  // The cast says whether a slow answer is being written at all.
+  $effect(() => {
+    if (trouble?.state === 'slow' && company.world) casts.renew(company.world.name);
+  });
   const remedy = $derived(trouble?.state === 'cut_off' ? 'continue' : 'regenerate');
   const marked = $derived(lineOfHash(router.hash));
   /** Times are reformatted when the day changes, not on every clock tick. */
@@ -164,7 +170,7 @@
     {/each}
     {#if trouble}
       <li class="trouble" class:calm={trouble.state === 'slow' || trouble.state === 'cut_off'}>
-        <p role="status">{trouble.words}</p>
+        <p role="status">{isUnattended(talk, company) ? UNATTENDED : trouble.words}</p>
         {#if last && !talk.isBusy && talk.allows(remedy, last)}
           <button type="button" class="button small" onclick={() => talk.command({ type: remedy, line: last.id })}>{remedy === 'continue' ? 'Continue' : 'Try again'}</button>
         {/if}
