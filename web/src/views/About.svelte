@@ -16,6 +16,7 @@
 
   /** Describes each mechanic as a visitor experiences it. */
   const CUSTOMS: Record<string, string> = {
+    grudges: 'An insult is remembered until one of the two apologises.',
     gossip: 'What one hears may be passed on behind somebody’s back.',
     aside: 'Somebody comments from the side, and nobody answers.',
     travel: 'They move between places in small groups, and something happens wherever they meet.',
@@ -58,6 +59,7 @@
     {#if world.model}
       A language model speaks for them ({world.model}). Lines that it fails to write are scripted.
       {#if world.ownLife?.usesModel === false}What they say and do among themselves is also scripted.{/if}
+      {#if world.ownLife?.partlyScripted}Some of them speak from a script.{/if}
       {#if world.ownLife?.scriptedWhenWatched}Conversations that start because you are watching are also scripted.{/if}
     {:else}
       Their lines are put together from a script, without a language model: they stay in character, but understand little.

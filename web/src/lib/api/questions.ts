@@ -14,6 +14,7 @@ export type Inspected = Schemas['InspectedMessage'];
 export type Mark = Schemas['Mark'];
 export type Post = Schemas['Post'];
 export type Profile = Schemas['Profile'];
+export type Quarrel = Schemas['Quarrel'];
 export type RoleProcess = Schemas['Role'];
 /** `messagesLost`: delivered by the broker but never processed, in a world that acknowledges automatically. */
 export type Stats = Schemas['Stats'] & { messagesLost?: number };

@@ -73,6 +73,11 @@ export class Reader<Line extends Readable> {
     return this.current === null && this.waiting === 0;
   }
 
+  /** The line has arrived, but has not been shown yet. */
+  isWaiting(id: string): boolean {
+    return this.waiting > 0 && [...this.#queues.values()].some((lines) => lines.some((line) => line.id === id));
+  }
+
   /** Shows at once the lines that were said before the visitor arrived. */
   show(thread: string, lines: readonly Line[]): void {
     const fresh = lines.filter((line) => this.#isNew(line));

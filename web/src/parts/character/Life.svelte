@@ -1,13 +1,16 @@
 <script lang="ts">
+  import { Answer } from '../../lib/api/answer.svelte';
   import type { World } from '../../lib/api/client';
   import type { CharacterProfile } from '../../lib/api/questions';
   import { clock } from '../../lib/clock.svelte';
   import { ago, moodWord, plural } from '../../lib/format';
   import { isWatched } from '../../lib/front';
   import { to } from '../../lib/route';
+  import { fetchQuarrels, partiesOf } from '../../lib/world/quarrels';
   import Face from '../Face.svelte';
   import Later from '../Later.svelte';
   import Emphasised from '../markdown/Emphasised.svelte';
+  import QuarrelList from '../world/QuarrelList.svelte';
   import Scale from './Scale.svelte';
 
   /** What a character has said, whom and what they like, and where they have been. */
@@ -20,6 +23,8 @@
 
   const { character, likes, places, bestLines } = $derived(profile);
   const traits = $derived(Object.entries(TRAITS).flatMap(([trait, word]) => (character.traits[trait] === undefined ? [] : [{ word, value: character.traits[trait] }])));
+  const ofWorld = new Answer(() => (world.mechanics.includes('grudges') && isWatched(world) ? fetchQuarrels(world.name) : null));
+  const quarrels = $derived(ofWorld.value?.filter((quarrel) => quarrel.apology === null && partiesOf(quarrel).includes(character.name)) ?? []);
   let isJourneyOpen = $state(false);
 </script>
 
@@ -59,6 +64,12 @@
     {/if}
   </div>
   <div class="side">
+    {#if quarrels.length > 0}
+      <section aria-labelledby="quarrels">
+        <h2 id="quarrels">Their quarrels</h2>
+        <QuarrelList {quarrels} />
+      </section>
+    {/if}
     {#if likes.length > 0}
       <section aria-labelledby="liked">
         <h2 id="liked">Whom they like</h2>

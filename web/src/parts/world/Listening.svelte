@@ -22,6 +22,7 @@
     street: () => import('../street/StreetStage.svelte'),
     wall: () => import('../wall/WallStage.svelte'),
   };
+  const quarrels = () => import('./Quarrels.svelte');
   const startSheet = () => import('./StartSheet.svelte');
   const packetSheet = () => import('../conversations/PacketSheet.svelte');
 
@@ -51,6 +52,7 @@
 <StageAndColumn>
   {#snippet stage()}
     {#if live.ready}<Later load={STAGES[world.stage] ?? table} props={{ world, live, cast }} />{/if}
+    {#if live.ready && world.mechanics.includes('grudges')}<Later as="sheet" load={quarrels} props={{ live }} />{/if}
   {/snippet}
   {#snippet column()}
     <Column {world} reader={live.reader} {silence} bind:failure>
